@@ -58,11 +58,10 @@
     <module>server</module>
     <!-- These take longest, so they start first. -->
     <module>examples</module>
+    <module>tests/unit</module>
     <module>tests/contract</module>
-    <module>tests/server</module>
     <module>tests/compatibility</module>
     <module>support/test-server</module>
-    <module>tests/checker</module>
     <module>tests/summary</module>
   </modules>
 
@@ -70,6 +69,8 @@
     <!-- Without the profile full, tests that are slow or need other programs are left out. -->
     <quick>true</quick>
     <excludedGroups>soak,slow</excludedGroups>
+    <!-- Whether tests/unit runs the tests of the product's modules. With -pl or -Dtest, each runs its own. -->
+    <tests.shared>${session.request.selectedProjects.empty}</tests.shared>
     <!-- The output of each test class is in target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <maven.compiler.release>17</maven.compiler.release>
@@ -147,6 +148,8 @@
     <!-- What only newer JDKs know; filled by the profile newer-jdk. -->
     <jvm.newer></jvm.newer>
     <lint.newer></lint.newer>
+    <!-- A regular expression for the paths that Error Prone skips; filled by .ci/lint. -->
+    <lint.excluded>none</lint.excluded>
     <!-- Fuzz targets replay their inputs as plain tests; the profile fuzz lets Jazzer look for new ones. -->
     <fuzz.hooks>false</fuzz.hooks>
     <build.folder>target</build.folder>
@@ -625,8 +628,8 @@
         <version>3.6.1</version>
         <configuration>
           <!-- As for the server itself: Netty encrypts a key at every start, and the usual 10,000 rounds take a third of a second. -->
-          <!-- Jazzer extends the boot class path, which makes a JVM with class data sharing print a warning. -->
-          <argLine>${jvm.heap} -Xshare:off -XX:MetaspaceSize=128m ${jvm.pages} ${jvm.tmpdir} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dkeystore.pkcs12.keyPbeIterationCount=1 -Djdk.attach.allowAttachSelf=true -Djazzer.hooks=${fuzz.hooks} ${jvm.opens} ${jvm.newer} @{jvm.coverage}</argLine>
+          <!-- Jazzer extends the boot class path, which makes a JVM with class data sharing print a warning into Surefire's channel. -->
+          <argLine>${jvm.heap} -XX:-PrintWarnings -XX:MetaspaceSize=128m ${jvm.pages} ${jvm.tmpdir} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dkeystore.pkcs12.keyPbeIterationCount=1 -Djdk.attach.allowAttachSelf=true -Djazzer.hooks=${fuzz.hooks} -Dternmq.quick=${quick} ${jvm.opens} ${jvm.newer} @{jvm.coverage}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <!-- The quick build prints one summary for each module, and none for each class. -->
           <statelessTestsetInfoReporter>
@@ -655,6 +658,7 @@
       <modules>
         <module>distribution</module>
         <module>bench</module>
+        <module>tests/checker</module>
       </modules>
     </profile>
     <profile>
@@ -695,7 +699,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Warnings as errors, Error Prone, NullAway and the formatter. Checks only what is compiled: use with clean. -->
+      <!-- Warnings as errors, Error Prone and NullAway. Checks only what is compiled, so use .ci/lint. -->
       <id>lint</id>
       <build>
         <plugins>
@@ -711,7 +715,7 @@
                 <arg>-Xdoclint:html,syntax,reference</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>-XDshould-stop.ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.ternmq -XepOpt:NullAway:CheckOptionalEmptiness=true -Xep:MissingSummary:OFF</arg>
+                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.ternmq -XepOpt:NullAway:CheckOptionalEmptiness=true -Xep:MissingSummary:OFF -XepExcludedPaths:${lint.excluded}</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -735,22 +739,9 @@
                     <arg>-Xlint:all,-processing,-serial${lint.newer}</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>-XDshould-stop.ifError=FLOW</arg>
-                    <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepOpt:NullAway:AnnotatedPackages=io.ternmq -Xep:MissingSummary:OFF</arg>
+                    <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepOpt:NullAway:AnnotatedPackages=io.ternmq -Xep:MissingSummary:OFF -XepExcludedPaths:${lint.excluded}</arg>
                   </compilerArgs>
                 </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>the-code-is-formatted</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
               </execution>
             </executions>
           </plugin>
@@ -766,6 +757,7 @@
         </property>
       </activation>
       <modules>
+        <module>tests/server</module>
         <module>distribution</module>
         <module>bench</module>
         <module>tests/console</module>
@@ -778,10 +770,22 @@
         <module>tests/spring/stacks</module>
         <module>tests/test-server/boot-3</module>
         <module>tests/test-server/boot-4</module>
+        <module>tests/checker</module>
       </modules>
       <properties>
         <quick>false</quick>
         <excludedGroups>soak</excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <id>chosen</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <tests.shared>false</tests.shared>
       </properties>
     </profile>
     <profile>
@@ -882,7 +886,7 @@
         <jdk>[24,)</jdk>
       </activation>
       <properties>
-        <jvm.newer>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xshare:auto</jvm.newer>
+        <jvm.newer>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</jvm.newer>
         <!-- this-escape flags constructors of classes that are not final; the style asks for final ones anyway. -->
         <lint.newer>,-this-escape</lint.newer>
       </properties>

@@ -11,4 +11,15 @@
   <artifactId>ternmq-admin</artifactId>
   <name>TernMQ admin</name>
   <description>The typed administration interface and its records. No dependencies.</description>
+
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-test-fixtures</artifactId>
+    </dependency>
+  </dependencies>
 </project>

@@ -12,6 +12,10 @@
   <name>TernMQ command line</name>
   <description>The client commands, for servers and database queues.</description>
 
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>
@@ -78,6 +82,10 @@
       <!-- Latencies of 'tern bench'. -->
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-test-fixtures</artifactId>
     </dependency>
   </dependencies>
 </project>

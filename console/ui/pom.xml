@@ -14,6 +14,7 @@
   <description>The web console's static files.</description>
 
   <properties>
+    <skipTests>${tests.shared}</skipTests>
     <vue.version>3.5.26</vue.version>
     <uplot.version>1.6.30</uplot.version>
   </properties>

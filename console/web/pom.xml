@@ -13,6 +13,10 @@
   <name>TernMQ console and REST over any queue</name>
   <description>Serves the console, REST, metrics, alerts and users over an embedded queue or a database.</description>
 
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>

@@ -13,6 +13,10 @@
   <name>TernMQ backup</name>
   <description>Backup and restore of a server or an embedded queue.</description>
 
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>

@@ -13,6 +13,10 @@
   <name>TernMQ broker</name>
   <description>One shard's services: client registry, reads, rate limits and transaction checks. No I/O.</description>
 
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>

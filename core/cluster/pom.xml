@@ -14,6 +14,7 @@
   <description>Raft replication of a shard's log.</description>
 
   <properties>
+    <skipTests>${tests.shared}</skipTests>
     <ratis.version>3.3.0</ratis.version>
   </properties>
 

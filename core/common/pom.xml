@@ -13,6 +13,10 @@
   <name>TernMQ protocol</name>
   <description>Shared formats: message records, remoting frames and headers.</description>
 
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>
@@ -79,6 +83,10 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
       <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-test-fixtures</artifactId>
     </dependency>
   </dependencies>
 </project>

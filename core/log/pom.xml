@@ -13,6 +13,10 @@
   <name>TernMQ log</name>
   <description>The storage engine: entries, segments, queue index, key index, checkpoints.</description>
 
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>

@@ -13,6 +13,10 @@
   <name>TernMQ publish and subscribe</name>
   <description>The storage of MQTT across shards: publications, sessions and retained messages.</description>
 
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>

@@ -14,8 +14,7 @@
   <description>Messaging and administration above the shards: routing, policy and the inter-node RPC.</description>
 
   <properties>
-    <!-- Most modules wait for this one, which would leave a core idle. -->
-    <forkCount>2</forkCount>
+    <skipTests>${tests.shared}</skipTests>
   </properties>
 
   <dependencies>
@@ -71,6 +70,10 @@
       <artifactId>ternmq-log</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-test-fixtures</artifactId>
     </dependency>
   </dependencies>
 </project>

@@ -13,6 +13,10 @@
   <name>TernMQ schedules</name>
   <description>Cron and interval schedules, over the storage of any engine.</description>
 
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>
@@ -44,6 +48,10 @@
       <artifactId>quartz</artifactId>
       <version>2.5.1</version>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-test-fixtures</artifactId>
     </dependency>
   </dependencies>
 </project>

@@ -13,6 +13,10 @@
   <name>TernMQ embedded</name>
   <description>The queue in the application's own process: file: and mem: addresses.</description>
 
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>
@@ -49,6 +53,10 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-test-fixtures</artifactId>
     </dependency>
   </dependencies>
 </project>

@@ -13,6 +13,10 @@
   <name>TernMQ engine</name>
   <description>The API's implementation for all engines: partitioning, retries, handlers and lease renewal.</description>
 
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>

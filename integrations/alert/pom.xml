@@ -13,6 +13,10 @@
   <name>TernMQ alerts</name>
   <description>Sends alerts by chat, e-mail and webhook.</description>
 
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>

@@ -13,6 +13,10 @@
   <name>TernMQ registry</name>
   <description>Registers servers in Consul, etcd, ZooKeeper or Nacos, finds them there, and reads their settings.</description>
 
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>

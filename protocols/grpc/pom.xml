@@ -13,6 +13,10 @@
   <name>TernMQ gRPC</name>
   <description>RocketMQ's v5 protocol on gRPC, translated to commands of the shard.</description>
 
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>
@@ -131,6 +135,10 @@
       <artifactId>ternmq-tls</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-test-fixtures</artifactId>
     </dependency>
   </dependencies>
 </project>

@@ -13,6 +13,10 @@
   <name>TernMQ HTTP</name>
   <description>The REST API, metrics and health, translated to requests of the broker.</description>
 
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>

@@ -13,6 +13,10 @@
   <name>TernMQ Kafka</name>
   <description>Kafka's protocol on Netty, translated to calls of the node.</description>
 
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>
@@ -84,6 +88,10 @@
       <groupId>com.code-intelligence</groupId>
       <artifactId>jazzer-junit</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-test-fixtures</artifactId>
     </dependency>
   </dependencies>
 </project>

@@ -13,6 +13,10 @@
   <name>TernMQ MQTT</name>
   <description>MQTT 3.1, 3.1.1 and 5, translated to commands of the shard.</description>
 
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>

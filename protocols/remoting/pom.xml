@@ -14,8 +14,7 @@
   <description>RocketMQ's remoting protocol on Netty, translated to commands of the shard.</description>
 
   <properties>
-    <!-- These tests are mostly idle, and the server module cannot be built until they end. -->
-    <forkCount>2</forkCount>
+    <skipTests>${tests.shared}</skipTests>
   </properties>
 
   <dependencies>

@@ -13,6 +13,10 @@
   <name>TernMQ for Spring</name>
   <description>Listeners and transactional sends for Spring 6.2 and 7. With Spring Boot, use ternmq-spring-boot-starter.</description>
 
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>

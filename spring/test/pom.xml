@@ -13,6 +13,10 @@
   <name>TernMQ Spring Boot tests</name>
   <description>Spring Boot test support: in-memory queues, a manual clock and waiting for listeners.</description>
 
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>

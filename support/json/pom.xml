@@ -13,6 +13,10 @@
   <name>TernMQ JSON</name>
   <description>JSON message bodies with Jackson, enabled when on the class path.</description>
 
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>

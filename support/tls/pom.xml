@@ -13,6 +13,10 @@
   <name>TernMQ TLS</name>
   <description>The server's certificate, and TLS beside plain text on each port.</description>
 
+  <properties>
+    <skipTests>${tests.shared}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ternmq</groupId>

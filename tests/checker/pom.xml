@@ -181,6 +181,14 @@
       <dependencies>
         <dependency>
           <groupId>io.ternmq</groupId>
+          <artifactId>ternmq-unit-tests</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.ternmq</groupId>
           <artifactId>ternmq-server-tests</artifactId>
           <version>${project.version}</version>
           <type>pom</type>

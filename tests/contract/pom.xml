@@ -15,6 +15,7 @@
 
   <properties>
     <tests.included>**/Memory*Test.java,**/File*Test.java,**/Remote*Test.java</tests.included>
+    <tests.concurrent>10</tests.concurrent>
     <!-- Nobody depends on tests. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -95,7 +96,7 @@
               junit.jupiter.execution.parallel.mode.default = same_thread
               junit.jupiter.execution.parallel.mode.classes.default = concurrent
               junit.jupiter.execution.parallel.config.strategy = fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism = 4
+              junit.jupiter.execution.parallel.config.fixed.parallelism = ${tests.concurrent}
               junit.jupiter.execution.timeout.default = ${ternmq.contract.timeout}
               junit.jupiter.execution.timeout.threaddump.enabled = true
               jqwik.database =
@@ -117,6 +118,8 @@
       </activation>
       <properties>
         <tests.included>**/*Test.java</tests.included>
+        <!-- Databases and clusters need more of the processors. -->
+        <tests.concurrent>6</tests.concurrent>
       </properties>
     </profile>
   </profiles>

@@ -14,8 +14,8 @@
   <description>Server, command-line and architecture tests, separate so that other modules need not wait. Tests only.</description>
 
   <properties>
-    <!-- The quick build compiles and runs only the architecture rules. -->
-    <tests.folder>io/ternmq</tests.folder>
+    <!-- These tests mostly wait. They change loggers and system properties, so classes cannot run concurrently in one JVM. -->
+    <forkCount>4</forkCount>
     <!-- ArchUnit's model of all classes nearly fills the usual heap. -->
     <jvm.heap>-Xms1g -Xmx1g</jvm.heap>
     <!-- Nobody depends on tests. -->
@@ -108,16 +108,10 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <testIncludes>${tests.folder}/*.java</testIncludes>
-        </configuration>
-      </plugin>
-      <plugin>
         <!-- Only tests that ask for it run side by side. -->
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <includes>${tests.folder}/*Test.java</includes>
+          <includes>**/*Test.java</includes>
           <environmentVariables>
             <!-- A busy machine exceeds the commands' default timeout. -->
             <TERN_TIMEOUT>30</TERN_TIMEOUT>
@@ -145,7 +139,6 @@
               <goal>copy</goal>
             </goals>
             <configuration>
-              <skip>${quick}</skip>
               <artifactItems>
                 <artifactItem>
                   <groupId>org.openapitools</groupId>
@@ -166,20 +159,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>full</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
-      <properties>
-        <tests.folder>**</tests.folder>
-        <!-- These tests wait half of the time. -->
-        <forkCount>2</forkCount>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -27,10 +27,10 @@
       <version>${jacoco.version}</version>
     </dependency>
 
-    <!-- Only for the order of the build: these follow all other tests. With -Pfull, the checker is the last. -->
+    <!-- Only for the order of the build: these follow all other tests. -->
     <dependency>
       <groupId>io.ternmq</groupId>
-      <artifactId>ternmq-checker</artifactId>
+      <artifactId>ternmq-unit-tests</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
@@ -44,7 +44,7 @@
     </dependency>
     <dependency>
       <groupId>io.ternmq</groupId>
-      <artifactId>ternmq-server-tests</artifactId>
+      <artifactId>ternmq-test-server</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
@@ -52,13 +52,6 @@
     <dependency>
       <groupId>io.ternmq</groupId>
       <artifactId>ternmq-compatibility-grpc</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.ternmq</groupId>
-      <artifactId>ternmq-spring-boot-test</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
@@ -101,6 +94,23 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>full</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.ternmq</groupId>
+          <artifactId>ternmq-checker</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <id>coverage</id>
       <build>

@@ -39,6 +39,10 @@
       <version>${rocketmq5.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-test-fixtures</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -350,6 +350,25 @@ class ArchitectureTest {
                     .and(not(resideInAnyPackage("io.ternmq.client.oauth", "io.ternmq.client.json"))));
 
     @ArchTest
+    static final ArchRule theClientsAreasFormNoCycle =
+            slices().matching("io.ternmq.client.(*)..").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule onlyTheClientsConnectionsKnowTheNetwork = noClasses()
+            .that(resideInAPackage("io.ternmq.client..").and(not(resideInAPackage("io.ternmq.client.wire"))))
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.netty.channel..", "io.netty.handler..", "io.netty.bootstrap..");
+
+    @ArchTest
+    static final ArchRule theClientUsesNoLibraryOfApache = noClasses()
+            .that()
+            .resideInAPackage("io.ternmq.client..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("org.apache..");
+
+    @ArchTest
     static final ArchRule theServersPackagesPointDownwards = layeredArchitecture()
             .consideringOnlyDependenciesInLayers()
             .ensureAllClassesAreContainedInArchitectureIgnoring(not(resideInAPackage("io.ternmq.server..")))

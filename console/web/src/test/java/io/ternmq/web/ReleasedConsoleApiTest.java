@@ -10,6 +10,6 @@ class ReleasedConsoleApiTest {
 
     @Test
     void theConsoleKeepsItsMembers() throws IOException {
-        assertThat(ReleasedClasses.brokenDeclarations()).isEmpty();
+        assertThat(ReleasedClasses.brokenDeclarations("console/web")).isEmpty();
     }
 }

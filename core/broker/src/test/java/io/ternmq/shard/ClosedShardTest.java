@@ -10,7 +10,9 @@ import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("a full garbage collection would pause the other tests")
 class ClosedShardTest {
     @Test
     void sendingThreadDoesNotKeepAClosedShard() {

@@ -6,14 +6,9 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.concurrent.EpochClock;
-import org.awaitility.Awaitility;
 
 /** A clock that stands still until it is turned; what is scheduled is done when the test says so. */
 final class StandingTime implements EmbeddedTime {
-    static { // ten seconds are too few on a busy machine
-        Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
-    }
-
     final Queue<Runnable> scheduled = new ConcurrentLinkedQueue<>();
     private final AtomicLong nowMs = new AtomicLong(1_000_000);
     private Runnable wake = () -> {};

@@ -1,5 +1,7 @@
 package io.ternmq.grpc;
 
+import static org.awaitility.Awaitility.await;
+
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessageQueue;
 import apache.rocketmq.v2.MessagingServiceGrpc;
@@ -53,14 +55,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.awaitility.Awaitility;
 
 /** A gRPC server with a real shard in a folder and a free port, whose clock the test turns, and clients made of the bare protocol. */
 final class GrpcFixture implements AutoCloseable {
-    static { // ten seconds are too few on a busy machine
-        Awaitility.setDefaultTimeout(java.time.Duration.ofMinutes(1));
-    }
-
     static final long START_MS = 1_700_000_000_000L;
     static final String TOPIC = "orders";
     static final String GROUP = "billing";
@@ -142,9 +139,8 @@ final class GrpcFixture implements AutoCloseable {
 
     /** Waits until a long poll is held, so that its time counts from now. */
     void awaitLongPoll() {
-        Awaitility.await()
-                .until(() -> shard.stats().waitingConsumers() > 0
-                        || this.<Integer>ask(outcome -> shard.leases().countWaiting(GROUP, TOPIC, outcome)) > 0);
+        await().until(() -> shard.stats().waitingConsumers() > 0
+                || this.<Integer>ask(outcome -> shard.leases().countWaiting(GROUP, TOPIC, outcome)) > 0);
     }
 
     int port() {

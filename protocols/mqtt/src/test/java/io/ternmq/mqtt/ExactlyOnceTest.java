@@ -57,15 +57,15 @@ class ExactlyOnceTest {
         await().atMost(PATIENCE).until(() -> server.session(clientId).startsWith(expiryS + " "));
     }
 
-    /** The first message of a topic waits until that is made, and the client's next connection does not wait for the message. */
+    /** A topic's first message waits for its creation. The server has not noticed that the first connection is lost. */
     @Test
     void aMessageThatComesAgainWhileItIsStoredIsStoredOnce() throws Exception {
-        try (var lost = connected("c")) {
+        try (var lost = connected("c");
+                var back = open()) {
             server.storeSlowly();
             lost.publish("new/x", 7, false);
             await().atMost(PATIENCE).until(() -> server.stored("new") == 0);
-        }
-        try (var back = open().connect("c", false, 0, 2 * HOUR_S)) {
+            back.connect("c", false, 0, 2 * HOUR_S);
             untilStored("c", 2 * HOUR_S);
             server.answer();
             assertThat(back.next().type()).isEqualTo(CONNACK);
@@ -152,12 +152,12 @@ class ExactlyOnceTest {
     /** Else the next message under that packet id would be taken for the one before, and be lost. */
     @Test
     void aSessionLeavesNoPacketIdToTheNextOne() throws Exception {
-        try (var lost = connected("c")) {
+        try (var lost = connected("c");
+                var anew = open()) {
             server.storeSlowly();
             lost.publish("new/x", 7, false);
             await().atMost(PATIENCE).until(() -> server.stored("new") == 0);
-        }
-        try (var anew = open().connect("c", true, 0, 2 * HOUR_S)) {
+            anew.connect("c", true, 0, 2 * HOUR_S);
             untilStored("c", 2 * HOUR_S);
             server.answerAll();
             assertThat(anew.next().type()).isEqualTo(CONNACK);

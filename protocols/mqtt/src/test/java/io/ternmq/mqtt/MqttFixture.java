@@ -79,16 +79,11 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.awaitility.Awaitility;
 import org.eclipse.paho.mqttv5.common.MqttException;
 import org.jspecify.annotations.Nullable;
 
 /** An MQTT server with a real shard in a folder, whose clock the test turns. It can be started again on the same folder and port. */
 final class MqttFixture implements AutoCloseable {
-    static { // ten seconds are too few on a busy machine
-        Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
-    }
-
     static final long START_MS = 1_700_000_000_000L;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int MIB = 1 << 20;

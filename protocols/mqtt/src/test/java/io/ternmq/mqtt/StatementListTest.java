@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The lists in {@code src/test/resources/statements} are complete, and every test that they name exists. */
 class StatementListTest {
     private static final List<Path> TEST_DIRECTORIES = List.of(
-            Path.of("src/test/java/io/ternmq/mqtt"),
+            Path.of("../../protocols/mqtt/src/test/java/io/ternmq/mqtt"),
             Path.of("../../tests/server/src/test/java/io/ternmq/server"),
             Path.of("../../tests/server/src/test/java/io/ternmq/server/authorization"));
     private static final Pattern STATEMENT = Pattern.compile("(?m)^MQTT-([\\d.]+)-(\\d+) .+\\n((?: {4}.+\\n)*)");
@@ -26,7 +26,8 @@ class StatementListTest {
     @ParameterizedTest
     @CsvSource({"mqtt-3.1.1.txt, 141, ''", "mqtt-5.txt, 251, 2.2.1"})
     void everyStatementHasATestOrAReason(String file, int count, String sectionWithoutFirst) throws IOException {
-        Matcher statement = STATEMENT.matcher(Files.readString(Path.of("src/test/resources/statements", file)));
+        Matcher statement = STATEMENT.matcher(
+                Files.readString(Path.of("../../protocols/mqtt/src/test/resources/statements", file)));
         Map<String, Integer> lastNumbers = new HashMap<>(Map.of(sectionWithoutFirst, 1));
         int found = 0;
         for (; statement.find(); found++) {

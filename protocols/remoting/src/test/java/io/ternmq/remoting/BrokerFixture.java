@@ -35,19 +35,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.awaitility.Awaitility;
 
 /** A server with a real shard in a folder and free ports, whose clock the test turns. */
 final class BrokerFixture implements AutoCloseable {
-    static { // ten seconds are too few on a busy machine
-        Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
-    }
-
     static final long START_MS = 1_700_000_000_000L;
     static final String HOST = "127.0.0.1";
 

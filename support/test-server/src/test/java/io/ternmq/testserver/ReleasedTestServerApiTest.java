@@ -10,6 +10,6 @@ class ReleasedTestServerApiTest {
 
     @Test
     void theTestServerKeepsItsMembers() throws IOException {
-        assertThat(ReleasedClasses.brokenDeclarations()).isEmpty();
+        assertThat(ReleasedClasses.brokenDeclarations("support/test-server")).isEmpty();
     }
 }

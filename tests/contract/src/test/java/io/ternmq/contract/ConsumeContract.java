@@ -42,7 +42,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,10 +52,6 @@ import org.junit.jupiter.api.io.TempDir;
  * The API's guarantees for the less common consumer settings, on every engine. Each test has its own topics and groups.
  */
 abstract class ConsumeContract {
-    static { // enough for a busy machine, and less than a lease
-        Awaitility.setDefaultTimeout(Duration.ofSeconds(25));
-    }
-
     private static final Duration LEASE = Duration.ofSeconds(30);
     private static final Duration LONG = Duration.ofSeconds(25);
     private static final String INSTANCE = "till-7";

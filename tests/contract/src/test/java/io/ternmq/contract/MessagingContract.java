@@ -42,7 +42,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,10 +50,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The API's basic guarantees, on every engine. Each test has its own topics and groups. */
 abstract class MessagingContract {
-    static { // enough for a busy machine, and less than a lease
-        Awaitility.setDefaultTimeout(Duration.ofSeconds(25));
-    }
-
     private static final Duration LEASE = Duration.ofSeconds(30);
     private static final Duration LONG = Duration.ofSeconds(25);
 

@@ -9,13 +9,11 @@ import io.ternmq.server.settings.SettingsReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -23,10 +21,6 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** An in-process server with its own directory and free ports, shared by the tests of a class. */
 final class RemoteServer implements BeforeAllCallback, AfterAllCallback {
-    static { // enough for a busy machine, and less than a lease
-        Awaitility.setDefaultTimeout(Duration.ofSeconds(25));
-    }
-
     private final Map<Setting<?>, String> settings;
     private @Nullable Path data;
     private @Nullable TernServer server;

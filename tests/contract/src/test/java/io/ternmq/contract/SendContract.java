@@ -47,7 +47,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,10 +58,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The API's guarantees for every kind of send, on every engine. Each test has its own topics and groups. */
 abstract class SendContract {
-    static { // enough for a busy machine, and less than a lease
-        Awaitility.setDefaultTimeout(Duration.ofSeconds(25));
-    }
-
     private static final Duration LONG = Duration.ofSeconds(25);
 
     @TempDir

@@ -3,8 +3,6 @@ package io.ternmq.contract;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
 import java.nio.file.Path;
-import java.time.Duration;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
@@ -12,10 +10,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Gives each test an open instance, and its own topic and group. */
 abstract class TopicContract {
-    static { // enough for a busy machine, and less than a lease
-        Awaitility.setDefaultTimeout(Duration.ofSeconds(25));
-    }
-
     @TempDir
     Path folder;
 

@@ -6,18 +6,12 @@ import io.ternmq.server.settings.SettingsReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
-import org.awaitility.Awaitility;
 
 /** A server in this process, on a free port. */
 public final class ServerFixture implements AutoCloseable {
-    static { // enough for a busy machine, and less than a lease
-        Awaitility.setDefaultTimeout(Duration.ofSeconds(25));
-    }
-
     private final TernServer server;
 
     private ServerFixture(TernServer server) {

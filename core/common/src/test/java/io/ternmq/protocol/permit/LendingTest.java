@@ -2,6 +2,7 @@ package io.ternmq.protocol.permit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.fixtures.Seeds;
 import io.ternmq.protocol.permit.LendingSimulation.Shard;
 import java.util.List;
 import java.util.Random;
@@ -15,8 +16,7 @@ class LendingTest {
     private static final int BACKLOG = 1_000_000;
 
     static LongStream seeds() {
-        long first = Long.getLong("ternmq.seed", 0);
-        return LongStream.range(first, first + Long.getLong("ternmq.seeds", 24));
+        return Seeds.range(24);
     }
 
     @ParameterizedTest

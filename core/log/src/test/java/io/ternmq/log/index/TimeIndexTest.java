@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class TimeIndexTest {
     private static final int CHUNKS_MAX = 16;
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void neverSkipsAMatchAndStaysWithinItsLimit(@ForAll long seed) {
         var random = new Random(seed);
         long[] times = new long[400];

@@ -36,7 +36,6 @@ import io.ternmq.shard.dedup.RecentSends;
 import io.ternmq.shard.lease.Leases;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -51,17 +50,12 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 
 /**
  * Real shards behind two nodes in one process. The leader node leads them all; the front node reaches them through
  * links that encode every request and result, and that can lose a response.
  */
 final class MessagingFixture implements AutoCloseable {
-    static { // ten seconds are too few on a busy machine
-        Awaitility.setDefaultTimeout(Duration.ofMinutes(1));
-    }
-
     private static final HostAddress HOST = HostAddress.of(new byte[] {127, 0, 0, 1}, 10_911);
 
     final List<Broker> brokers = new ArrayList<>();

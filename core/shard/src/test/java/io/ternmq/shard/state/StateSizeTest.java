@@ -27,11 +27,13 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares what state is charged with what it takes, at the sizes that a heap of 256 MB must hold. */
 @Tag("slow")
+@Isolated("measures the heap of this process")
 class StateSizeTest {
     private static final String TOPIC = "prod.shop.order-events.v1";
     private static final long BUDGET_BYTES = 140L << 20;

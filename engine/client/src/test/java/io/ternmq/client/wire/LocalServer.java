@@ -19,7 +19,6 @@ import io.ternmq.protocol.remoting.RemotingFrameDecoder;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -27,14 +26,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 
 /** A server that remembers what it was asked, and answers as a test says. */
 public final class LocalServer implements AutoCloseable {
-    static { // enough for a busy machine, and less than the intervals of heartbeats and route refreshes
-        Awaitility.setDefaultTimeout(Duration.ofSeconds(25));
-    }
-
     private final MultiThreadIoEventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Queue<Asked> asked = new ConcurrentLinkedQueue<>();
     private final CopyOnWriteArrayList<Channel> clients = new CopyOnWriteArrayList<>();

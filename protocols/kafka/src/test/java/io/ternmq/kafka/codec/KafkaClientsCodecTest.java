@@ -35,7 +35,7 @@ class KafkaClientsCodecTest {
     private static final List<String> STRINGS = List.of("", "a", "größe 文本", "x".repeat(200));
 
     static Stream<Api<?, ?>> apis() throws IOException {
-        try (Stream<Path> files = Files.list(Path.of("src/main/java/io/ternmq/kafka/api"))) {
+        try (Stream<Path> files = Files.list(Path.of("../../protocols/kafka/src/main/java/io/ternmq/kafka/api"))) {
             return files
                     .map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith("Api.java"))

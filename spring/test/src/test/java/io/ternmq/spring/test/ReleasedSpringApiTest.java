@@ -10,6 +10,6 @@ class ReleasedSpringApiTest {
 
     @Test
     void theSpringAndJUnitClassesKeepTheirMembers() throws IOException {
-        assertThat(ReleasedClasses.brokenDeclarations()).isEmpty();
+        assertThat(ReleasedClasses.brokenDeclarations("spring/test")).isEmpty();
     }
 }

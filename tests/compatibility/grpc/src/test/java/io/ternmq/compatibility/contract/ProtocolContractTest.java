@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.compatibility.ServerGroup;
 import io.ternmq.compatibility.contract.ProtocolClient.Rejection;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -29,6 +31,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.SAME_THREAD)
 class ProtocolContractTest {
     private static final Pattern ONLY = Pattern.compile(System.getProperty("ternmq.contract.only", ""));
+
+    /** The rows of the quick build. */
+    private static final Set<Contract> BASICS =
+            EnumSet.of(Contract.MESSAGES_OF_EVERY_PROTOCOL, Contract.ORDERING_KEY, Contract.SEND_WITHOUT_RIGHT);
 
     /** Cases mostly wait. */
     private static final int CONCURRENT_CASES = 24;
@@ -52,9 +58,16 @@ class ProtocolContractTest {
     }
 
     @TestFactory
+    Stream<DynamicTest> basicsOnOneShard() throws Exception {
+        servers = ServerGroup.standalone(Map.of());
+        return play(Deployment.secure(servers, 1), BASICS);
+    }
+
+    @Tag("slow")
+    @TestFactory
     Stream<DynamicTest> oneShard() throws Exception {
         servers = ServerGroup.standalone(Map.of());
-        return play(Deployment.secure(servers, 1));
+        return play(Deployment.secure(servers, 1), EnumSet.complementOf(EnumSet.copyOf(BASICS)));
     }
 
     @Tag("slow")
@@ -80,8 +93,12 @@ class ProtocolContractTest {
     }
 
     private Stream<DynamicTest> play(Deployment deployment) {
+        return play(deployment, EnumSet.allOf(Contract.class));
+    }
+
+    private Stream<DynamicTest> play(Deployment deployment, Set<Contract> rows) {
         List<DynamicTest> tests = new ArrayList<>();
-        for (Contract row : Contract.values()) {
+        for (Contract row : rows) {
             for (Protocol protocol : row.protocols()) {
                 String name = row + " over " + protocol;
                 if (ONLY.matcher(name).find()) {
