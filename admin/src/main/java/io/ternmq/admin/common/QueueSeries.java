@@ -115,6 +115,14 @@ public final class QueueSeries {
         metrics.value(count, "consumer_group", group, "topic", topic);
     }
 
+    /** Every reason has a series from the start, so that Prometheus sees its first increase. */
+    public static void discarded(MetricFamilies metrics, Map<DiscardReason, Long> counts) {
+        metrics.counter("ternmq_discarded_messages", "Acknowledged messages that were discarded instead of delivered");
+        for (DiscardReason reason : DiscardReason.values()) {
+            metrics.value(counts.getOrDefault(reason, 0L), "reason", reason.label());
+        }
+    }
+
     public static void catalog(MetricFamilies metrics, long topics, long groups) {
         metrics.gauge("rocketmq_topic_number", "Application topics").value(topics);
         metrics.gauge("rocketmq_consumer_group_number", "Consumer groups").value(groups);

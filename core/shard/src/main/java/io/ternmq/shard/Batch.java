@@ -1,5 +1,7 @@
 package io.ternmq.shard;
 
+import io.ternmq.admin.common.DiscardCounts;
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.append.CommandTooLargeException;
@@ -38,6 +40,8 @@ import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.timer.TimedDelivery;
 import java.util.ArrayDeque;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -84,6 +88,10 @@ final class Batch implements Decision, StagedChanges.Target {
     private long idRangeHash;
 
     private final AtomicLong appendedMessages = new AtomicLong();
+    private final DiscardCounts discards = new DiscardCounts();
+
+    /** What the current command has discarded. A command that throws runs again, and must not count twice. */
+    private final Map<DiscardReason, Long> stagedDiscards = new EnumMap<>(DiscardReason.class);
 
     /** A topic that the current command created or changed, with its previous value for rollback. */
     private record TopicChange(TopicPut put, @Nullable Topic before) {}
@@ -162,6 +170,9 @@ final class Batch implements Decision, StagedChanges.Target {
         long bytesBefore = bytes;
         try {
             command.decide(this);
+            if (!stagedDiscards.isEmpty()) {
+                stagedDiscards.forEach(discards::add);
+            }
             return true;
         } catch (LogFailedException e) {
             throw e; // the log accepts no more writes
@@ -176,6 +187,9 @@ final class Batch implements Decision, StagedChanges.Target {
             return false;
         } finally {
             topicChanges.clear();
+            if (!stagedDiscards.isEmpty()) {
+                stagedDiscards.clear();
+            }
         }
     }
 
@@ -246,6 +260,18 @@ final class Batch implements Decision, StagedChanges.Target {
     /** Returns the number of messages appended since the shard was opened. Thread-safe. */
     long appendedMessages() {
         return appendedMessages.get();
+    }
+
+    /** Thread-safe. */
+    DiscardCounts discards() {
+        return discards;
+    }
+
+    @Override
+    public void discarded(DiscardReason reason, long count) {
+        if (count > 0) {
+            stagedDiscards.merge(reason, count, Long::sum);
+        }
     }
 
     /** Returns the queues appended to since the caller last cleared this list. */

@@ -1,5 +1,6 @@
 package io.ternmq.shard;
 
+import io.ternmq.admin.common.DiscardCounts;
 import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.log.CommitLog;
@@ -401,6 +402,11 @@ public final class Shard implements AutoCloseable {
     /** Returns how many messages retention has deleted unconsumed since the shard was opened. Thread-safe. */
     public Map<ExpiredCounts.Pair, Long> expired() {
         return loop.expired();
+    }
+
+    /** Returns the counts to which everything adds that discards this shard's messages. Thread-safe. */
+    public DiscardCounts discards() {
+        return loop.discards();
     }
 
     /** Returns the size of the index and checkpoint files. May block on the disk. */

@@ -1,5 +1,6 @@
 package io.ternmq.shard;
 
+import io.ternmq.admin.common.DiscardCounts;
 import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.Limits;
@@ -373,6 +374,11 @@ final class ShardLoop {
     /** Thread-safe. */
     Map<ExpiredCounts.Pair, Long> expired() {
         return retentionTask.expired();
+    }
+
+    /** Thread-safe. */
+    DiscardCounts discards() {
+        return batch.discards();
     }
 
     long deadBytes() {

@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.admin.problem.LimitRules;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogSettings;
@@ -124,6 +125,10 @@ final class ShardFixture implements AutoCloseable {
         return LimitRules.check(List.of(shard.memory().limits())).stream()
                 .map(problem -> problem.subject() + ": " + problem.detail())
                 .toList();
+    }
+
+    Map<DiscardReason, Long> discards() {
+        return shard.discards().snapshot();
     }
 
     CommitLog log() {

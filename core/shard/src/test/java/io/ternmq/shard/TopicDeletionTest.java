@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.PropertyNames;
@@ -9,10 +10,13 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.command.TopicDeletion;
 import io.ternmq.shard.delay.DelayLevels;
 import io.ternmq.shard.delay.DelayRule;
+import io.ternmq.shard.record.CommittedOffset;
+import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.transaction.TransactionEnd.Verdict;
 import java.util.HashMap;
 import java.util.List;
@@ -75,6 +79,9 @@ class TopicDeletionTest {
         shard.run(51 * HOUR_MS);
         assertThat(shard.read("orders")).hasSize(5).containsOnly("new");
         assertThat(shard.read("other")).hasSize(5).containsOnly("kept");
+        if (!restarts) {
+            assertThat(shard.discards()).isEqualTo(Map.of(DiscardReason.TOPIC_DELETED, 9L));
+        }
         assertThat(shard.pendingTimers()).isEmpty();
     }
 
@@ -90,6 +97,30 @@ class TopicDeletionTest {
         assertThat(shard.end(kept, Verdict.COMMIT).errorCode).isNull();
         assertThat(shard.end(fresh, Verdict.COMMIT).errorCode).isNull();
         assertThat(shard.read("orders")).containsExactly("new");
+        assertThat(shard.discards()).isEqualTo(Map.of(DiscardReason.TOPIC_DELETED, 1L));
+    }
+
+    @Test
+    void aPurgeAndADeletionCountWhatEachGroupHasNotConsumed() {
+        String letters = Names.deadLetterTopic("billing");
+        shard.topic(letters, 1);
+        for (String topic : List.of("orders", "other", letters)) {
+            List.of("1", "2", "3").forEach(body -> shard.send(topic, body));
+        }
+        shard.work();
+        Map.of("billing", 1, "audit", 2, "shipping", 3)
+                .forEach((group, offset) -> shard.<Boolean>ask(outcome -> StateCommand.write(outcome, decision -> {
+                    decision.append(new OffsetsCommitted(List.of(
+                            new CommittedOffset(group, "orders", 0, offset),
+                            new CommittedOffset(group, "other", 0, offset))));
+                    return true;
+                })));
+
+        shard.purge("other");
+        shard.purge("other");
+        List.of("orders", "other", letters).forEach(shard::delete);
+
+        assertThat(shard.discards()).isEqualTo(Map.of(DiscardReason.PURGED, 3L + 3, DiscardReason.TOPIC_DELETED, 3L));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static io.ternmq.shard.RetentionSimulation.SEGMENT_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.fixtures.Seeds;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadScratch;
@@ -209,6 +210,7 @@ class TopicRetentionTest {
         shard.run(2 * MINUTE_MS);
         assertThat(shard.read("short")).isEmpty();
         assertThat(shard.shard().expired()).isEqualTo(Map.of(new ExpiredCounts.Pair("billing", "short"), 2L));
+        assertThat(shard.discards()).isEqualTo(Map.of(DiscardReason.RETENTION, 2L));
 
         shard.run(10 * HOUR_MS);
         assertThat(shard.read("plain")).hasSize(3);
@@ -227,6 +229,17 @@ class TopicRetentionTest {
                 .isEqualTo(Map.of(
                         new ExpiredCounts.Pair("billing", "plain"),
                         360L - shard.read("plain").size()));
+    }
+
+    @Test
+    void countsTheDeadLettersThatRetentionDeletes() {
+        String letters = Names.deadLetterTopic("billing");
+        shard.ask(ShardFixture.put(letters, 1, Map.of("retention.time", "5m")));
+        fill(letters, 3);
+
+        shard.run(6 * MINUTE_MS);
+
+        assertThat(shard.discards()).isEqualTo(Map.of(DiscardReason.DEAD_LETTER_RETENTION, 3L));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.storage.DiskDirectory;
@@ -249,6 +250,7 @@ class TransactionTest {
         advanceIntervals(CHECKS_MAX + 30);
 
         assertThat(shard.read(Names.DISCARDED_HALF_TOPIC)).containsExactly("1", "2");
+        assertThat(shard.discards()).isEqualTo(Map.of(DiscardReason.TRANSACTION_UNDECIDED, 2L));
         assertThat(shard.prepare("orders", "new").stored).isTrue();
     }
 

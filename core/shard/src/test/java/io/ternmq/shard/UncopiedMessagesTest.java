@@ -2,6 +2,7 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.PropertyNames;
@@ -107,6 +108,7 @@ class UncopiedMessagesTest {
             assertThat(later.read("orders")).containsExactly("first", "last");
             assertThat(later.pendingTimers()).isEmpty();
             assertThat(later.events).contains("undelivered orders, passed over");
+            assertThat(later.discards()).isEqualTo(Map.of(DiscardReason.UNDELIVERABLE, 1L));
         }
         shard.reopenAfterCrash();
     }
@@ -130,6 +132,7 @@ class UncopiedMessagesTest {
         assertThat(shard.read(Names.UNDELIVERED_TOPIC)).containsExactly("m2", "m4");
         assertThat(shard.read(Names.UNDELIVERED_TOPIC, 0, record -> record.property(PropertyNames.REAL_TOPIC)))
                 .containsOnly("gone");
+        assertThat(shard.discards()).as("though commands ran twice").isEqualTo(Map.of(DiscardReason.UNDELIVERABLE, 2L));
         assertThat(shard.events).contains("undelivered gone, kept").noneMatch(event -> event.startsWith("stopped"));
     }
 

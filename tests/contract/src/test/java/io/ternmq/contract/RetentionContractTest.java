@@ -220,6 +220,7 @@ class RetentionContractTest {
         eventually(() -> assertThat(handled).contains("old1"));
         first.close();
 
+        double discardedBefore = discarded("topic-deleted");
         admin.deleteTopic(topic);
         admin.putTopic(topic, 1);
         handled.clear();
@@ -229,6 +230,9 @@ class RetentionContractTest {
         eventually(() -> assertThat(handled).contains("new2"));
         second.close();
         assertThat(handled).containsOnly("new1", "new2");
+        if (setup == Setup.SERVER || setup == Setup.CLUSTER) {
+            assertThat(discarded("topic-deleted")).isGreaterThan(discardedBefore);
+        }
     }
 
     @OnEachEngine
@@ -334,6 +338,7 @@ class RetentionContractTest {
             assertThat(stored(topic)).isEmpty();
         });
         assertThat(expired()).isEqualTo(20);
+        assertThat(discarded("retention")).isGreaterThanOrEqualTo(20);
         assertThat(admin.configureTopic(topic, TopicSettings::defaultRetention).attributes())
                 .isEmpty();
         assertThat(send(1).get(0).offset()).isEqualTo(20);
@@ -489,11 +494,19 @@ class RetentionContractTest {
     }
 
     private double expired() {
+        return counter("ternmq_expired_messages", group);
+    }
+
+    private double discarded(String reason) {
+        return counter("ternmq_discarded_messages", reason);
+    }
+
+    private double counter(String name, String label) {
         return server.monitor().metrics().stream()
                 .flatMap(snapshot -> snapshot.families().stream())
-                .filter(family -> family.name().equals("ternmq_expired_messages"))
+                .filter(family -> family.name().equals(name))
                 .flatMap(family -> family.samples().stream())
-                .filter(sample -> sample.labels().contains('"' + group + '"'))
+                .filter(sample -> sample.labels().contains('"' + label + '"'))
                 .mapToDouble(MetricsSnapshot.Sample::value)
                 .sum();
     }

@@ -3,6 +3,7 @@ package io.ternmq.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.admin.common.DiscardReason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,6 +62,14 @@ class MetricsDocTest {
                         .filter(MetricsDocTest::isOwn)
                         .map(name -> name.replaceFirst("_total$", "")))
                 .containsExactlyInAnyOrderElementsOf(named);
+    }
+
+    @Test
+    void thePageExplainsEveryReasonForADiscard() throws IOException {
+        assertThat(Files.readString(ROOT.resolve("docs/reference/metrics.md")))
+                .contains(Stream.of(DiscardReason.values())
+                        .map(reason -> "\n| `" + reason.label() + "` |")
+                        .toList());
     }
 
     private static boolean isOwn(String name) {

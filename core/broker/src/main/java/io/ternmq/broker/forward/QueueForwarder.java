@@ -1,5 +1,6 @@
 package io.ternmq.broker.forward;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.log.ReadLimits;
@@ -129,7 +130,7 @@ final class QueueForwarder {
             // A mark behind the cursor means that the destination was restored; an unknown one, that this shard was, or
             // that it has a new leader. In the last case, the cursor cannot be written.
             long next = isOwn(queueNo, found) ? found.offset() + 1 : Math.min(stored, queues.maxOffset(queueNo));
-            moveCursor(Math.max(next, queues.minOffset(queueNo)));
+            moveCursor(Math.max(next, queues.minOffset(queueNo)), 0);
             mark = found;
         } else if (cursor < queues.maxOffset(queueNo)) {
             forward(queueNo, mark);
@@ -181,7 +182,7 @@ final class QueueForwarder {
                 receipts.add(marks.get(i).offset(), result.stored().get(i));
             }
         }
-        moveCursor(read.nextOffset());
+        moveCursor(read.nextOffset(), read.count() - records.size());
     }
 
     /** Returns the topic that routes the current record, unless it was deleted. */
@@ -204,8 +205,12 @@ final class QueueForwarder {
         }
     }
 
-    private void moveCursor(long offset) {
-        shard.change(decision -> ForwardQueues.moveCursor(decision, destination, offset));
+    /** @param skippedCount the messages before the offset that were not sent, because their topic is deleted */
+    private void moveCursor(long offset, int skippedCount) {
+        shard.change(decision -> {
+            ForwardQueues.moveCursor(decision, destination, offset);
+            decision.discarded(DiscardReason.TOPIC_DELETED, skippedCount);
+        });
         cursor = offset;
         receipts.advanceTo(offset);
     }

@@ -1,5 +1,6 @@
 package io.ternmq.broker.receive;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.FollowerReads;
@@ -81,6 +82,9 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
     /** The size of the next record, if it was too large for the free memory. */
     private int refusedBytes;
 
+    /** The retries of deleted topics that the last read has skipped. */
+    private int orphanCount;
+
     private boolean waited;
     private long deadlineMs;
 
@@ -115,10 +119,15 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
         this.offset = request.offset();
     }
 
-    private static RecordFilter withoutDeleted(@Nullable RecordFilter subscribed, DeletedTopics deleted) {
+    private RecordFilter withoutDeleted(@Nullable RecordFilter subscribed, DeletedTopics deleted) {
         var record = new MessageRecord();
-        return (buffer, index, length) -> !deleted.contains(record.wrap(buffer, index, length))
-                && (subscribed == null || subscribed.matches(buffer, index, length));
+        return (buffer, index, length) -> {
+            if (deleted.contains(record.wrap(buffer, index, length))) {
+                orphanCount++;
+                return false;
+            }
+            return subscribed == null || subscribed.matches(buffer, index, length);
+        };
     }
 
     void start() {
@@ -395,6 +404,7 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
     }
 
     private ReadResult read(RecordSink records, ReadScratch scratch) {
+        orphanCount = 0;
         boolean isUnfiltered = readsUncommitted() || (filter == null && restriction == null);
         if (isUnfiltered && response instanceof ResponseCollector.WithMarkers) {
             markers = new ArrayList<>();
@@ -410,6 +420,9 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
     }
 
     private void onRead(ReadResult result, long oldestMs) {
+        if (orphanCount > 0 && request.topic().equals(Names.retryTopic(request.group()))) {
+            shard().discards().add(DiscardReason.TOPIC_DELETED, orphanCount);
+        }
         if (result.count() > 0 || !markers.isEmpty()) {
             deliver(result, oldestMs);
             return;

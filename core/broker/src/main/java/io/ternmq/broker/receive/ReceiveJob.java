@@ -1,5 +1,6 @@
 package io.ternmq.broker.receive;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.admin.common.FairPolicy;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.broker.core.Broker;
@@ -61,6 +62,9 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
     private int tries;
     private long heldUntilMs;
     private long oldestMs;
+
+    /** The retries of deleted topics that the last read has skipped. */
+    private int orphanCount;
 
     /** The size of the messages that this request has had to give back for lack of memory. */
     private long refusedBytes;
@@ -262,6 +266,7 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
 
     private List<DeliveryPlan> read(AcquireLeases poll, LeasedMessageSink sink, ReadScratch scratch) {
         oldestMs = Long.MAX_VALUE;
+        orphanCount = 0;
         RequestFilter.Others others = groupFilter.others();
         RecordFilter forOthers = groupFilter.onlyFor(others);
         areFiltersCurrent = others.isCurrent();
@@ -275,6 +280,7 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
             reader.decline(forOthers, request.isOrdered());
             reader.read(shard().reader(), shard().queues().minOffset(taken.queueNo()), scratch);
             oldestMs = Math.min(oldestMs, reader.oldestMs());
+            orphanCount += reader.orphanCount();
             deliveries.add(deliveryPlan);
         }
         return deliveries;
@@ -297,6 +303,7 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
             end(ReceiveOutcome.Kind.NOTHING);
             return;
         }
+        shard().discards().add(DiscardReason.TOPIC_DELETED, orphanCount);
         UnsentLeases unsentLeases = returned(poll);
         boolean isOpen = isAwaited();
         int count = 0;

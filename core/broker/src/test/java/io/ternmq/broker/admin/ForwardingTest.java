@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.admin.Page;
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.broker.forward.Forwarder;
 import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.log.ReadLimits;
@@ -157,6 +158,7 @@ class ForwardingTest {
         forwardAll();
 
         assertThat(stored(second)).containsExactly("k2");
+        assertThat(first.broker().shard().discards().snapshot()).isEqualTo(Map.of(DiscardReason.TOPIC_DELETED, 2L));
     }
 
     private void replicate() {

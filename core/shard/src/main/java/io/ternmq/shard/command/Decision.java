@@ -1,5 +1,6 @@
 package io.ternmq.shard.command;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.index.MovedMarker;
 import io.ternmq.log.index.Removal;
@@ -179,6 +180,9 @@ public interface Decision {
 
     /** Removes committed messages from their queue. Readers stop seeing them once the record is durable. */
     void remove(Removal removal);
+
+    /** Counts acknowledged messages that the command discards, unless it throws. Ignores a count below 1. */
+    void discarded(DiscardReason reason, long count);
 
     /** Returns the retention time of topics that have none of their own. */
     long defaultRetentionMs();

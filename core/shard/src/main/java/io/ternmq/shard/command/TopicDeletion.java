@@ -1,5 +1,6 @@
 package io.ternmq.shard.command;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
@@ -15,6 +16,7 @@ import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -57,6 +59,11 @@ public final class TopicDeletion {
                 || IntStream.of(deleted.queueNos()).anyMatch(queueNo -> decision.nextOffset(queueNo) > 0);
         decision.requireSpace(Decision.RECORDS_BYTES);
         Topic topic = Objects.requireNonNull(state.topics().get(deleted.topic()));
+        Set<String> groups = decision.progress().groups(topic.name());
+        for (int queueId = 0; queueId < topic.queueCount(); queueId++) {
+            long end = decision.nextOffset(topic.queueNo(queueId));
+            UnconsumedMessages.discard(decision, DiscardReason.TOPIC_DELETED, topic, groups, queueId, end);
+        }
         state.topics().legacy().delete(topic).forEach(decision::append);
         FormerPlacement.remember(decision, topic);
         UserPartitions.remove(decision, deleted.topic());

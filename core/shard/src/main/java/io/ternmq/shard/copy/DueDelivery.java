@@ -1,5 +1,6 @@
 package io.ternmq.shard.copy;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.log.fault.LogFailedException;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
@@ -72,6 +73,9 @@ public final class DueDelivery {
                 case 1 -> setAside(record, decision);
                 default -> undelivered.accept(topicOf(record), false);
             }
+            if (failedBefore > 0) {
+                decision.discarded(DiscardReason.UNDELIVERABLE, 1);
+            }
         } catch (LogFailedException | UncheckedIOException e) {
             throw e; // not caused by the message
         } catch (RuntimeException e) {
@@ -102,6 +106,7 @@ public final class DueDelivery {
                 || (shard < 0 && !topic.hasQueue(queueId))
                 || DeletedTopics.of(decision.state()).contains(record)) {
             dropped.accept(topicName, queueId);
+            decision.discarded(DiscardReason.TOPIC_DELETED, 1);
             return;
         }
         if (shard >= 0) {

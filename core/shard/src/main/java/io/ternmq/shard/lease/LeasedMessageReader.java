@@ -63,6 +63,7 @@ public final class LeasedMessageReader implements RecordSink {
     private boolean mayCopy;
 
     private long oldestMs = Long.MAX_VALUE;
+    private int orphanCount;
 
     /**
      * The consumer's subscription.
@@ -112,6 +113,11 @@ public final class LeasedMessageReader implements RecordSink {
     /** Returns the store time of the first message offered to the sink, or {@link Long#MAX_VALUE}. */
     public long oldestMs() {
         return oldestMs;
+    }
+
+    /** Returns how many retries were skipped because their topic is deleted. */
+    public int orphanCount() {
+        return orphanCount;
     }
 
     @Override
@@ -248,6 +254,7 @@ public final class LeasedMessageReader implements RecordSink {
     private boolean deliver(MessageRecord message, int index, int length) {
         int reconsumeTimes = EarlierAttempts.of(message) + attempts() - 1;
         if (readsRetries && wanted.deleted().contains(message)) {
+            orphanCount++;
             deliveryPlan.skipped().addLong(offsets[next]);
             return true;
         }

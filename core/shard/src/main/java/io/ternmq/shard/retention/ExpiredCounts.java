@@ -1,7 +1,9 @@
 package io.ternmq.shard.retention;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.log.index.Holes;
 import io.ternmq.log.index.QueueIndex;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
 import java.util.Map;
@@ -59,8 +61,17 @@ public final class ExpiredCounts {
                 }
             }
             if (lost > 0) {
+                decision.discarded(DiscardReason.RETENTION, lost);
                 Pair pair = new Pair(group, name);
                 counts.merge(counts.size() < PAIRS_MAX || counts.containsKey(pair) ? pair : REST, lost, Long::sum);
+            }
+        });
+        decision.state().topics().forEach(topic -> {
+            int queueCount = Names.isDeadLetterTopic(topic.name()) ? topic.queueCount() : 0;
+            for (int queueId = 0; queueId < queueCount; queueId++) {
+                decision.discarded(
+                        DiscardReason.DEAD_LETTER_RETENTION,
+                        next.of(topic, queueId) - queues.minOffset(topic.queueNo(queueId)));
             }
         });
     }

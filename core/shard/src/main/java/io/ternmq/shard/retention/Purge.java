@@ -1,5 +1,6 @@
 package io.ternmq.shard.retention;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
@@ -10,10 +11,12 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.ErasureRequests;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
+import io.ternmq.shard.command.UnconsumedMessages;
 import io.ternmq.shard.record.QueuesTrimmed;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Deletes all committed messages of a topic, or the oldest of some queues. Offsets are not reset. */
 public final class Purge {
@@ -103,6 +106,10 @@ public final class Purge {
 
     private static void append(Decision decision, Topic topic, QueuesTrimmed trimmed) {
         decision.requireSpace(Expiry.SPARE_BYTES + trimmed.bytes());
+        Set<String> groups = decision.progress().groups(topic.name());
+        for (QueuesTrimmed.First first : trimmed.queues()) {
+            UnconsumedMessages.discard(decision, DiscardReason.PURGED, topic, groups, first.queueId(), first.offset());
+        }
         Expiry.activate(decision);
         ErasureRequests.onDeletion(decision, topic);
         decision.append(trimmed);

@@ -1,5 +1,6 @@
 package io.ternmq.shard.timer;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.Command;
@@ -51,7 +52,9 @@ final class MoveTimers extends Command {
         TimerKey key = TimerKey.of(record);
         JobPlaced job = decision.state().jobs().jobOf(record, slot, offset);
         isPlaced = false;
-        if (!DeletedTopics.of(decision.state()).contains(record)) {
+        if (DeletedTopics.of(decision.state()).contains(record)) {
+            decision.discarded(DiscardReason.TOPIC_DELETED, 1);
+        } else {
             delivery.due().attempt(record, delivery.queueNo(slot), offset, decision, () -> {
                 EncodedMessage placed = PlaceTimer.place(decision, new EncodedMessage(buffer, index, length, 0), key);
                 if (job != null) {

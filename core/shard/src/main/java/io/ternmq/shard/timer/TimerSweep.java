@@ -1,5 +1,6 @@
 package io.ternmq.shard.timer;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.DeletedTopics;
@@ -52,6 +53,9 @@ public final class TimerSweep {
             boolean isPending =
                     !timers.isCancelled(inSlot, at) && !(isHand && timers.hasFired(delivery.placedMs(at), at));
             boolean drops = isPending && DeletedTopics.of(decision.state()).contains(record);
+            if (drops) {
+                decision.discarded(DiscardReason.TOPIC_DELETED, 1);
+            }
             if (at == head[0] && (drops || !isPending)) {
                 head[0]++;
                 if (drops) {

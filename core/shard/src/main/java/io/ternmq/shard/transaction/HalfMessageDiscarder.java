@@ -1,5 +1,6 @@
 package io.ternmq.shard.transaction;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.fault.LogFailedException;
 import io.ternmq.protocol.naming.Names;
@@ -75,6 +76,7 @@ final class HalfMessageDiscarder {
         copiedBytes += copy.length();
         decision.append(copy, decision.ensureTopic(TOPIC).queueNo(0));
         decision.append(new HalfDecided(half.id(), HalfDecided.Fate.GIVEN_UP));
+        decision.discarded(DiscardReason.TRANSACTION_UNDECIDED, 1);
         return true;
     }
 }

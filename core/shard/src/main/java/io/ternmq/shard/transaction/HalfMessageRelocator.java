@@ -1,5 +1,6 @@
 package io.ternmq.shard.transaction;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
@@ -98,6 +99,7 @@ final class HalfMessageRelocator implements Relocator {
         if (copy == null) {
             lost.lost(half.position(), half.producerGroup());
             decision.append(new HalfDecided(half.id(), HalfDecided.Fate.LOST));
+            decision.discarded(DiscardReason.UNREADABLE, 1);
             return 0;
         }
         if (!decision.hasSpace(copy.logBytes() + Decision.RECORDS_BYTES)) {

@@ -1,5 +1,6 @@
 package io.ternmq.shard.transaction;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.MessageRecord;
@@ -123,6 +124,7 @@ public final class Transactions {
         HalfMessage half = decision.state().halfMessages().get(id);
         if (half != null && DeletedTopics.of(decision.state()).wasDeletedAfter(copier.topic(half), id)) {
             decision.append(new HalfDecided(id, HalfDecided.Fate.ROLLED_BACK));
+            decision.discarded(DiscardReason.TOPIC_DELETED, 1);
         }
     }
 

@@ -11,6 +11,7 @@ import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.Reading;
 import io.ternmq.admin.StorageUse;
 import io.ternmq.admin.TopicAdmin.Purpose;
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.admin.common.FairKeySeries;
 import io.ternmq.admin.common.FairPolicy;
 import io.ternmq.admin.common.MetricFamilies;
@@ -236,9 +237,11 @@ final class DatabaseMonitorAdmin implements MonitorAdmin {
                 lags.stream().collect(Collectors.toMap(TopicLag::group, TopicLag::messages, Long::sum));
         FairKeySeries.add(metrics, admin.groups(), admin.offsets(), group -> groupLags.getOrDefault(group, 0L));
         QueueSeries.beginExpired(metrics);
-        context.sql()
-                .call(context.parts().expiry().expired()::read)
-                .forEach(count -> QueueSeries.expired(metrics, count.group(), count.topic(), count.messages()));
+        var expired = context.sql().call(context.parts().expiry().expired()::read);
+        expired.forEach(count -> QueueSeries.expired(metrics, count.group(), count.topic(), count.messages()));
+        long expiredCount =
+                expired.stream().mapToLong(count -> count.messages()).sum();
+        QueueSeries.discarded(metrics, Map.of(DiscardReason.RETENTION, expiredCount));
         metrics.gauge("rocketmq_consumer_connections", "Connected consumers");
         context.progress()
                 .members()

@@ -61,6 +61,7 @@ record BrokerSeries(Broker broker) {
         broker.shard()
                 .expired()
                 .forEach((pair, count) -> QueueSeries.expired(metrics, pair.group(), pair.topic(), count));
+        QueueSeries.discarded(metrics, broker.shard().discards().snapshot());
         clients(metrics);
         waiting(metrics, adminService.serverStats().waiting());
         transactions(metrics, adminService.serverStats());
