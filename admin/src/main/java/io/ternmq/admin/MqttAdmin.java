@@ -64,7 +64,7 @@ public interface MqttAdmin {
      * @param persistent whether the session outlives its connection
      * @param expiresAt when an offline session ends; null while the client is connected
      * @param queuedMessages the stored QoS 1 and 2 messages that the client has not acknowledged
-     * @param droppedMessages the messages that the session has lost to a limit or to retention
+     * @param droppedMessages the messages that the session has lost to a limit, retention or a revoked right
      */
     record MqttSessionView(
             String clientId,

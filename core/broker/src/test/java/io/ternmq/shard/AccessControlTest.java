@@ -136,14 +136,14 @@ class AccessControlTest {
     @Test
     void anAnonymousClientLosesItsRightsWithTheFirstUserButTheOwnerDoesNot() {
         Principal anonymous = authentication.anonymous();
-        assertThat(broker.authorizer().mayDeliverPublished(anonymous, "id", "orders", "orders", null))
+        assertThat(broker.authorizer().current(anonymous).mayReceivePublished("orders", "orders", "id"))
                 .isTrue();
 
         put("admin", ADMIN);
 
-        assertThat(broker.authorizer().mayDeliverPublished(anonymous, "id", "orders", "orders", null))
+        assertThat(broker.authorizer().current(anonymous).mayReceivePublished("orders", "orders", "id"))
                 .isFalse();
-        assertThat(broker.authorizer().mayDeliverPublished(Principal.OWNER, "id", "orders", "orders", null))
+        assertThat(broker.authorizer().current(Principal.OWNER).mayReceivePublished("orders", "orders", "id"))
                 .isTrue();
     }
 

@@ -80,14 +80,6 @@ public final class MqttAccess {
         return authorizer.isDeleted(identity);
     }
 
-    /**
-     * @param name the message's MQTT topic name, or a topic filter; for a filter, every matching name must be permitted
-     * @param group the group of a shared subscription; null for other subscriptions
-     */
-    public boolean mayDeliver(Principal login, String clientId, String topic, String name, @Nullable String group) {
-        return authorizer.mayDeliverPublished(login, clientId, topic, name, group);
-    }
-
     private static RejectedException unauthenticated(String detail) {
         return new RejectedException(ErrorCode.UNAUTHENTICATED, detail);
     }

@@ -1,5 +1,6 @@
 package io.ternmq.pubsub;
 
+import io.ternmq.admin.common.DiscardCounts;
 import io.ternmq.admin.problem.ProblemList;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.node.Caller;
@@ -153,6 +154,10 @@ public final class PubSub implements AutoCloseable {
 
     public MemoryAccount memory() {
         return context.account();
+    }
+
+    public DiscardCounts discards() {
+        return context.broker().shard().discards();
     }
 
     /** Returns the problems of this node. */

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.netty.channel.Channel;
 import io.ternmq.admin.MqttAdmin;
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CreationRules;
 import io.ternmq.broker.core.PeerShardReader;
@@ -71,6 +72,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -401,6 +403,10 @@ final class MqttFixture implements AutoCloseable {
             clock.advance(10_000);
             return log.startPosition() >= end;
         });
+    }
+
+    Map<DiscardReason, Long> discards() {
+        return shard.discards().snapshot();
     }
 
     long firstOffset(String topic) {

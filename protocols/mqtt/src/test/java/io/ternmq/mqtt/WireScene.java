@@ -43,7 +43,11 @@ final class WireScene implements AutoCloseable {
     }
 
     WireScene(Path folder, MqttConnectionLimits limits) {
-        server = new MqttFixture(folder, limits, SessionLimits.DEFAULT);
+        this(folder, limits, SessionLimits.DEFAULT);
+    }
+
+    WireScene(Path folder, MqttConnectionLimits limits, SessionLimits sessions) {
+        server = new MqttFixture(folder, limits, sessions);
         appender.start();
         logger.addAppender(appender);
     }

@@ -279,6 +279,7 @@ class DevicesTest {
                             == 2);
             assertThat(api(first.server()).text("GET", "/metrics", ""))
                     .containsPattern("ternmq_mqtt_dropped_messages_total\\S* 2")
+                    .containsPattern("ternmq_discarded_messages_total\\S*\"mqtt-queue-full\"\\S* 2")
                     .containsPattern("ternmq_limit_hits_total\\S*\"mqtt-session-messages\"\\S* [12]");
         }
         TernServer server = start(settings);

@@ -105,6 +105,7 @@ class MqttFleetTest {
                 .singleElement()
                 .asString()
                 .contains("4 dropped", "'v7' to 'alarms/7'", "'v8' to '$SYS/x'");
+        assertThat(api.text("GET", "/metrics", "")).containsPattern("\"mqtt-not-authorized\"\\S* 4");
         assertThat(api.send("GET", "topics/alarms", "").statusCode()).isEqualTo(404);
         assertThat(publish("-V 5 -i v7 -q 1 -t alarms/7").output()).containsIgnoringCase("not authorized");
         api.text("PUT", "topics/readings", "{\"writable\": false}");

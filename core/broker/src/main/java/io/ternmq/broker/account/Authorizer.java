@@ -72,17 +72,6 @@ public final class Authorizer {
     }
 
     /**
-     * Returns whether a message may be delivered to an MQTT client.
-     *
-     * @param group the group of a shared subscription; null for other subscriptions
-     */
-    public boolean mayDeliverPublished(
-            Principal login, String clientId, String topic, String mqttName, @Nullable String group) {
-        Principal now = current(login);
-        return (group == null || now.mayReceive(group)) && now.mayReceivePublished(topic, mqttName, clientId);
-    }
-
-    /**
      * Checks that a message of the topic may be delivered to a consumer of the group.
      *
      * @throws RejectedException naming the missing right

@@ -45,6 +45,9 @@ public final class Principal {
     /** Like {@link #UNAUTHENTICATED}, for a client whose secret has expired since it logged in. */
     public static final Principal SECRET_EXPIRED = new Principal("", 0, Role.APPLICATION, List.of());
 
+    /** Like {@link #UNAUTHENTICATED}, for a client whose provider's token has expired since it logged in. */
+    public static final Principal TOKEN_EXPIRED = new Principal("", 0, Role.APPLICATION, List.of());
+
     /** A client with the token from the file {@code http-token}. May do everything until that token is revoked. */
     public static final Principal SETUP_TOKEN = new Principal("", 0, Role.ADMIN, List.of());
 
@@ -283,7 +286,7 @@ public final class Principal {
 
     /** Returns whether the caller is authenticated, or authentication is not required. */
     public boolean isAuthenticated() {
-        return this != UNAUTHENTICATED && this != SECRET_EXPIRED;
+        return this != UNAUTHENTICATED && this != SECRET_EXPIRED && this != TOKEN_EXPIRED;
     }
 
     /** Returns whether the role allows sending to and receiving from every topic. */
@@ -504,6 +507,20 @@ public final class Principal {
     public boolean mayReceivePublished(String topic, String mqttName, String clientId) {
         return mayReadMessage(topic, property -> null)
                 || (hasMqttRight(Right.RECEIVE, mqttName, clientId) && isOpenToMqtt(topic, AclOperation.READ));
+    }
+
+    /** @param group the group of a shared subscription; null for other subscriptions */
+    public boolean mayReceivePublished(String topic, String mqttName, String clientId, @Nullable String group) {
+        return (group == null || mayReceive(group)) && mayReceivePublished(topic, mqttName, clientId);
+    }
+
+    /**
+     * Returns whether an MQTT client may subscribe to a filter. It gets only those messages that it may receive.
+     *
+     * @param topic the broker topic of the filter; null if the filter begins with a wildcard
+     */
+    public boolean maySubscribe(@Nullable String topic, String filter, String clientId) {
+        return topic == null ? isAuthenticated() : mayReceiveWithoutGroup(topic) || mayReceiveSome(filter, clientId);
     }
 
     /** Returns whether a grant on an MQTT topic filter covers the name. Ignores the role and all other grants. */
@@ -787,6 +804,10 @@ public final class Principal {
     }
 
     private RejectedException unauthenticated() {
+        if (this == TOKEN_EXPIRED) { // the Java client knows the first two words
+            return new RejectedException(
+                    ErrorCode.UNAUTHENTICATED, "token: expired during the request (expected: a new one)");
+        }
         return new RejectedException(
                 ErrorCode.UNAUTHENTICATED,
                 this == SECRET_EXPIRED

@@ -1,12 +1,10 @@
 package io.ternmq.mqtt.connection;
 
 import io.ternmq.mqtt.message.PublishContent;
-import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.message.HostAddress;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** A client's pending will; see {@link Wills}. */
 final class LastWill {
@@ -22,10 +20,6 @@ final class LastWill {
 
     /** The callbacks of new connections that wait until this will is published or discarded. */
     final List<Runnable> waiting = new ArrayList<>(0);
-
-    /** The user that registered the will. Null after a restart, when the user is looked up by identity instead. */
-    @Nullable
-    Principal login;
 
     long sessionExpiryS = Long.MAX_VALUE;
     long dueMs = NOT_DUE;

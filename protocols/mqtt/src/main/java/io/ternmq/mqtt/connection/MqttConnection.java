@@ -382,20 +382,21 @@ final class MqttConnection implements SessionConnection {
     }
 
     @Override
-    public boolean publish(
+    public PublishResult publish(
             MqttDelivery delivery, ApplicationMessage message, int packetId, boolean isDuplicate, long nowMs) {
         long secondsLeft = message.secondsLeft(nowMs);
-        // Skip an expired message, unless this is a resend. Also skip messages that other protocols sent to a topic
-        // named $SYS, which clients would mistake for the server's statistics.
-        if ((secondsLeft == 0 && !isDuplicate) || SysTopics.covers(message.topic())) {
-            return false;
+        if (secondsLeft == 0 && !isDuplicate) {
+            return PublishResult.EXPIRED;
+        }
+        if (SysTopics.covers(message.topic())) {
+            return PublishResult.RESERVED_TOPIC;
         }
         PublishEncoder packet = PublishEncoder.of(isV5(), delivery, message, packetId, isDuplicate, secondsLeft);
-        boolean fits = prepare(packet, message.payload().length);
-        if (fits) {
-            writer.publish(packet, message, nowMs);
+        if (!prepare(packet, message.payload().length)) {
+            return PublishResult.TOO_LARGE;
         }
-        return fits;
+        writer.publish(packet, message, nowMs);
+        return PublishResult.WRITTEN;
     }
 
     /** Writes a small QoS 0 message that is not from the log. Requires {@link #isReady}. */
@@ -549,8 +550,7 @@ final class MqttConnection implements SessionConnection {
         } else if (unread != null && unread.hasTimedOut()) {
             close(); // its remaining packets may be waiting for it to read their responses
         } else if (session != null && !principal().isAuthenticated()) {
-            // Authentication has since been enabled, or the user was deleted.
-            end(ReasonCode.NOT_AUTHORIZED, "not authenticated");
+            endWithLogin();
         } else if (isLagging(nowMs - DeliveryMemory.LAG_MS_MAX)) {
             end(ReasonCode.QUOTA_EXCEEDED, connections.pubSub().memory().reportRejection(MemoryUse.DELIVERIES, name()));
         } else {
@@ -559,6 +559,13 @@ final class MqttConnection implements SessionConnection {
                 membership.renew(session);
             }
             reader.sweep(nowMs, requestsWait);
+        }
+    }
+
+    /** Closes the connection because its credentials have expired, its user is gone, or a login is now required. */
+    void endWithLogin() {
+        if (!isEnded) {
+            end(ReasonCode.NOT_AUTHORIZED, "not authenticated");
         }
     }
 

@@ -36,6 +36,9 @@ final class PacketHandler {
             publishes.publish(session, publish, heapBytes);
         } else if (packet instanceof ClientPacket.Reply reply) {
             replied(session, reply);
+        } else if ((packet instanceof ClientPacket.Subscribe || packet instanceof ClientPacket.Unsubscribe)
+                && !client.principal().isAuthenticated()) {
+            client.endWithLogin();
         } else if (packet instanceof ClientPacket.Subscribe subscribe) {
             client.suspend(heapBytes);
             new SubscribeHandler(connections, client).subscribe(session, subscribe);

@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.connection;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.mqtt.session.MqttSession;
@@ -216,6 +217,10 @@ final class PublishHandler {
             if (rejection.errorCode() == ErrorCode.STOPPED) {
                 // Disconnects the client, so that it reconnects and may reach the new leader.
                 onUnknown(rejection.detail());
+            } else if (!client.principal().isAuthenticated()) {
+                // A rejection would be final, whereas the client can resend the message with a new login.
+                client.endWithLogin();
+                onUnknown(rejection.detail());
             } else {
                 reject(ReasonCode.of(rejection.errorCode()), rejection.detail(), lacksRight() ? topic : null);
             }
@@ -249,6 +254,7 @@ final class PublishHandler {
             if (forbiddenTopic != null && !client.isV5()) {
                 connections.forbidden().add(client.id(), forbiddenTopic);
                 if (connections.sessions().fleet().dropsForbidden()) {
+                    connections.pubSub().discards().add(DiscardReason.MQTT_NOT_AUTHORIZED, qos > 0 ? 1 : 0);
                     complete(ReasonCode.SUCCESS, "");
                     return;
                 }

@@ -118,9 +118,8 @@ final class SubscribeHandler {
             return reserved(text);
         }
         String topic = TopicFilter.of(text).brokerTopic();
-        return topic == null
-                ? require(user.isAuthenticated(), "not authenticated")
-                : requireTopic(user.mayReceiveWithoutGroup(topic) || user.mayReceiveSome(text, client.id()), topic);
+        boolean isPermitted = user.maySubscribe(topic, text, client.id());
+        return topic == null ? require(isPermitted, "not authenticated") : requireTopic(isPermitted, topic);
     }
 
     private @Nullable FilterError validateShared(String text) {

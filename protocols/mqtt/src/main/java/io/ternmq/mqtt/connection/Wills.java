@@ -1,6 +1,7 @@
 package io.ternmq.mqtt.connection;
 
 import io.netty.buffer.ByteBufUtil;
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.legacy.StoredWillText;
 import io.ternmq.mqtt.message.PublishContent;
@@ -131,7 +132,6 @@ public final class Wills {
      */
     LastWill admit(String clientId, Principal login, HostAddress address, Will requested) {
         LastWill will = new LastWill(clientId, login.identity(), address, requested, newCharge());
-        will.login = login;
         if (!SysTopics.isBridgeState(clientId, will.content)) {
             authorize(will, user(will));
         }
@@ -185,9 +185,9 @@ public final class Wills {
                         + "; see mqtt.wills-size-max)";
     }
 
-    /** Returns the user who registered the will message. The permissions are current, not those at connect time. */
+    /** Returns the user who registered the will message. The permissions are current, and outlast the login. */
     private Principal user(LastWill will) {
-        return pubSub.access().refresh(will.login == null ? pubSub.access().restore(will.identity) : will.login);
+        return pubSub.access().refresh(pubSub.access().restore(will.identity));
     }
 
     private PublishContent authorize(LastWill will, Principal user) {
@@ -300,7 +300,8 @@ public final class Wills {
         try {
             content = authorize(will, user);
         } catch (PacketRejection rejection) {
-            drop(will, rejection.detail());
+            boolean isDenied = rejection.reason() == ReasonCode.NOT_AUTHORIZED;
+            drop(will, isDenied ? DiscardReason.MQTT_NOT_AUTHORIZED : DiscardReason.UNDELIVERABLE, rejection.detail());
             return;
         }
         will.isPublishing = true;
@@ -309,7 +310,7 @@ public final class Wills {
         connections.publishing().publish(sender, content, 0, Callback.of(stored -> discard(will), failure -> {
             switch (failure.errorCode().kind()) {
                 case BUSY, READ_ONLY, UNAVAILABLE -> retry(will, failure.detail());
-                default -> drop(will, failure.detail());
+                default -> drop(will, DiscardReason.UNDELIVERABLE, failure.detail());
             }
         }));
     }
@@ -323,13 +324,14 @@ public final class Wills {
         if (isClosed) {
             discard(will);
         } else if (will.attempts >= ATTEMPTS_MAX || !will.waiting.isEmpty()) {
-            drop(will, problem);
+            drop(will, DiscardReason.UNDELIVERABLE, problem);
         } else {
             schedule(will, pubSub.nowMs() + RETRY_MS);
         }
     }
 
-    private void drop(LastWill will, String problem) {
+    private void drop(LastWill will, DiscardReason reason, String problem) {
+        pubSub.discards().add(reason, 1);
         connections.warn("will", "Dropped the will of the MQTT client '" + will.clientId + "'", problem);
         discard(will);
     }

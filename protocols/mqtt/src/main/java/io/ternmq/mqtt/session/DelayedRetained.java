@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.mqtt.message.PublishContent;
 import io.ternmq.node.messaging.MqttRecords;
 import io.ternmq.protocol.access.Principal;
@@ -148,6 +149,7 @@ final class DelayedRetained {
         for (; offset < Math.min(end, begin + BATCH_COUNT_MAX) && bytes < BATCH_BYTES_MAX; offset++) {
             DueMessage message = reads.message(TOPIC, offset, DelayedRetained::decode);
             if (message == null || !isPublishable(message.content.topic())) {
+                pubSub.discards().add(DiscardReason.UNREADABLE, 1);
                 context.warnings()
                         .warn("delayed lost", "Skipping offset " + offset + " of " + TOPIC + ": deleted or invalid");
             } else if (messages.putIfAbsent(message.content.topic(), message) == null) {
@@ -210,6 +212,7 @@ final class DelayedRetained {
 
     private void drop(String name, String problem) {
         due.remove(name);
+        pubSub.discards().add(DiscardReason.UNDELIVERABLE, 1);
         context.warnings().warn("delayed", "Dropped a delayed message to the MQTT topic '" + name + "': " + problem);
     }
 

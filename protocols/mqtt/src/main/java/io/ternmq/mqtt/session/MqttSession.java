@@ -169,13 +169,23 @@ public final class MqttSession {
     }
 
     /**
-     * Returns the principal of the connected client, or that of the session's owner while the client is offline. The
-     * principal has its current permissions.
+     * Returns the current permissions of the session's owner, which decide what is queued. They outlast the login of a
+     * connection, so they do not permit sending anything.
      */
-    Principal principal() {
-        return outbox == null
-                ? context.pubSub().access().restore(owner)
-                : outbox.peer().principal();
+    Principal user() {
+        Principal connected =
+                outbox == null ? Principal.UNAUTHENTICATED : outbox.peer().principal();
+        return connected.isAuthenticated()
+                ? connected
+                : context.pubSub().access().restore(owner); // which is slower
+    }
+
+    void reportDropped(long count, DroppedMessages.Cause cause) {
+        if (outbox != null) {
+            outbox.reportDropped(count, cause);
+        } else if (queue != null) {
+            queue.reportDropped(count, cause);
+        }
     }
 
     /** Returns the subscriptions by filter. */

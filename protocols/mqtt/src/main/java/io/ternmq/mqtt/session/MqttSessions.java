@@ -101,7 +101,7 @@ public final class MqttSessions {
                 memory,
                 new ApplicationMessageCache(pubSub, memory, limits.memoryBytesMax()),
                 new TopicIds(pubSub.topics(), pubSub.mapping(), rows.legacyTopicIdMax(pubSub.topics(), upgrade)),
-                new DroppedMessages(warnings, account.limits()),
+                new DroppedMessages(warnings, account.limits(), pubSub.discards()),
                 warnings);
         store(upgrade, new LoggingCallback<>("the legacy topic id"));
         this.gauges = new SessionGauges(account.limits(), limits);
@@ -260,7 +260,7 @@ public final class MqttSessions {
         MqttSession replaced =
                 existing != null && (request.isCleanStart() || !existing.isPersistent() || !isOwn) ? existing : null;
         if (replaced != null) {
-            remove(replaced, batch);
+            remove(replaced, DroppedMessages.Cause.SESSION_DELETED, batch);
             existing = null;
         }
         boolean sessionPresent = existing != null;
@@ -382,9 +382,10 @@ public final class MqttSessions {
         return QUEUE_PREFIX + Long.toString(lastQueue, Character.MAX_RADIX);
     }
 
-    private void remove(MqttSession session, AtomicBatch batch) {
+    private void remove(MqttSession session, DroppedMessages.Cause cause, AtomicBatch batch) {
         SessionQueue queue = session.queue();
         if (queue != null) {
+            queue.dropAll(cause);
             rows.removeSession(batch, session.clientId(), queue.topic());
             rows.putDroppedCount(batch, session.clientId(), 0);
         }
@@ -468,7 +469,7 @@ public final class MqttSessions {
         }
         AtomicBatch batch = pubSub.state().newBatch();
         if (isActive(session)) { // Closing the connection may have ended the session.
-            remove(session, batch);
+            remove(session, DroppedMessages.Cause.SESSION_DELETED, batch);
         }
         store(batch, callback.after(stored -> {
             discardReceipts(session);
@@ -478,7 +479,7 @@ public final class MqttSessions {
 
     private void endNow(MqttSession session) {
         AtomicBatch batch = pubSub.state().newBatch();
-        remove(session, batch);
+        remove(session, DroppedMessages.Cause.ofExpiry(session.expiryS(), limits), batch);
         store(batch, new LoggingCallback<Boolean>("the end of a session").after(stored -> discardReceipts(session)));
     }
 
@@ -503,13 +504,6 @@ public final class MqttSessions {
             SessionQueue queue = session.queue();
             if (session.isExpired(nowMs) && !parked.isBusy(session.clientId()) && endedCount++ < ENDED_PER_SWEEP_MAX) {
                 expiredCount++;
-                context.dropped()
-                        .report(
-                                session.clientId(),
-                                queue == null ? 0 : queue.unacknowledgedCount(),
-                                session.expiryS() >= limits.expirySMax()
-                                        ? DroppedMessages.Cause.SESSION_EXPIRED_AT_LIMIT
-                                        : DroppedMessages.Cause.SESSION_EXPIRED);
                 endNow(session);
             } else if (queue != null) {
                 queue.persist();
@@ -612,7 +606,7 @@ public final class MqttSessions {
                 subscriptions.count() + parked.subscriptionCount(),
                 subscriptions.sharedCount(),
                 retained().count(),
-                context.dropped().count());
+                context.dropped().lostCount());
     }
 
     public int count() {

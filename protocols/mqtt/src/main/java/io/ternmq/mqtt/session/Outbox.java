@@ -3,6 +3,7 @@ package io.ternmq.mqtt.session;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.memory.ApplicationMessageCache;
 import io.ternmq.mqtt.message.ApplicationMessage;
+import io.ternmq.protocol.access.Principal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The messages of a connected client that are waiting to be sent or acknowledged. They come from the client's session
  * queue or directly from memory. Every message to an MQTT client goes through {@link #send}, which checks the client's
- * permissions. An outbox lives as long as its connection. Event loop only.
+ * permissions. Once the client's login has ended, nothing is sent or skipped, and the connection soon closes. An outbox
+ * lives as long as its connection. Event loop only.
  */
 final class Outbox implements ApplicationMessageCache.Loader {
     /**
@@ -96,10 +98,11 @@ final class Outbox implements ApplicationMessageCache.Loader {
         return droppedCount;
     }
 
-    private void countDropped(long count) {
-        droppedCount += count;
-        if (sessionQueue != null) {
-            sessionQueue.countDropped(count);
+    void reportDropped(long count, DroppedMessages.Cause cause) {
+        if (sessionQueue == null) {
+            droppedCount += context.dropped().report(connection.id(), count, cause);
+        } else {
+            sessionQueue.reportDropped(count, cause);
         }
     }
 
@@ -117,24 +120,31 @@ final class Outbox implements ApplicationMessageCache.Loader {
         context.cache().cancel(this);
         List<MqttDelivery> unfinished = new ArrayList<>(waiting);
         sent.values().forEach(each -> unfinished.add(each.delivery));
+        long lostCount = waiting.stream().filter(Outbox::endsWithConnection).count()
+                + sent.values().stream()
+                        .filter(each -> !each.isReceived && endsWithConnection(each.delivery))
+                        .count();
+        reportDropped(lostCount, DroppedMessages.Cause.DISCONNECTED);
         waiting = NONE_WAITING;
         sent = Map.of();
         charge();
         unfinished.forEach(delivery -> delivery.settle(false));
     }
 
+    private static boolean endsWithConnection(MqttDelivery delivery) {
+        return delivery.offset() == MqttDelivery.NO_OFFSET && delivery.group() == null && delivery.matches() == null;
+    }
+
     /** Queues an in-memory message. Returns false if it is not queued. */
     boolean add(MqttDelivery delivery, long nowMs) {
         isDropping = isDropping && !connection.isReady();
         if (isDropping && isDroppable(delivery) && delivery.matches() == null) {
-            countDropped(1);
-            context.dropped().add(1);
+            reportDropped(1, DroppedMessages.Cause.SLOW);
             return false;
         }
         long countMax = Math.max(WAITING_MAX, context.limits().messagesMax());
         if (waiting.size() >= countMax) {
-            countDropped(1);
-            context.dropped().report(connection.id(), 1, DroppedMessages.Cause.OVERFLOW);
+            reportDropped(1, DroppedMessages.Cause.OVERFLOW);
             return false;
         }
         delivery.sinceMs(nowMs);
@@ -242,9 +252,14 @@ final class Outbox implements ApplicationMessageCache.Loader {
         if (next == null || message == null) {
             return false;
         }
+        Principal user = connection.principal();
+        if (!user.isAuthenticated()) {
+            return false;
+        }
         waiting.remove();
         deliveryBytes -= next.heapBytes();
-        Outcome outcome = send(next, message, Math.min(next.qos(), message.qos()) == 0 ? 0 : freePacketId(), false);
+        Outcome outcome =
+                send(user, next, message, Math.min(next.qos(), message.qos()) == 0 ? 0 : freePacketId(), false);
         if (outcome == Outcome.TOO_LARGE) {
             next.fail();
         } else if (outcome != Outcome.IN_FLIGHT) {
@@ -260,6 +275,10 @@ final class Outbox implements ApplicationMessageCache.Loader {
         if (next == null || !(hasWindow() || queue.isReceived(next.offset()))) {
             return false;
         }
+        Principal user = connection.principal();
+        if (!user.isAuthenticated()) {
+            return false;
+        }
         int packetId = queue.packetId(next.offset());
         if (queue.isReceived(next.offset())) {
             boolean unused = queue.dequeue(next);
@@ -273,7 +292,8 @@ final class Outbox implements ApplicationMessageCache.Loader {
         }
         boolean isAcknowledged = Math.min(next.qos(), message.qos()) > 0;
         boolean isDuplicate = queue.dequeue(next);
-        if (send(next, message, isAcknowledged ? packetId : 0, isAcknowledged && isDuplicate) != Outcome.IN_FLIGHT) {
+        if (send(user, next, message, isAcknowledged ? packetId : 0, isAcknowledged && isDuplicate)
+                != Outcome.IN_FLIGHT) {
             queue.done(next.offset());
         }
         return true;
@@ -282,36 +302,37 @@ final class Outbox implements ApplicationMessageCache.Loader {
     /**
      * Sends a message after checking the client's current permissions. Every delivery goes through this method,
      * including live, retained, queued, resent, shared and will messages.
+     *
+     * @param user from before the message left its queue, because a login that expires meanwhile must not drop it
      */
-    private Outcome send(MqttDelivery delivery, ApplicationMessage message, int packetId, boolean isDuplicate) {
+    private Outcome send(
+            Principal user, MqttDelivery delivery, ApplicationMessage message, int packetId, boolean isDuplicate) {
         if (context.topicIds().isDeleted(message.brokerTopic(), delivery.topicId(), delivery.location())) {
-            return Outcome.FINISHED;
+            return skip(delivery, Outcome.FINISHED, DroppedMessages.Cause.TOPIC_DELETED);
         }
-        if (!context.pubSub()
-                .access()
-                .mayDeliver(
-                        connection.principal(),
-                        connection.id(),
-                        message.brokerTopic(),
-                        message.topic(),
-                        delivery.group())) {
-            return Outcome.DENIED;
+        if (!user.mayReceivePublished(message.brokerTopic(), message.topic(), connection.id(), delivery.group())) {
+            return skip(delivery, Outcome.DENIED, DroppedMessages.Cause.NOT_AUTHORIZED);
         }
-        if (!connection.publish(delivery, message, packetId, isDuplicate, pumpMs())) {
-            if (message.secondsLeft(pumpMs()) == 0) {
-                return Outcome.FINISHED;
+        return switch (connection.publish(delivery, message, packetId, isDuplicate, pumpMs())) {
+            case EXPIRED -> skip(delivery, Outcome.FINISHED, DroppedMessages.Cause.MESSAGE_EXPIRED);
+            case TOO_LARGE -> skip(delivery, Outcome.TOO_LARGE, DroppedMessages.Cause.TOO_LARGE);
+            case RESERVED_TOPIC -> skip(delivery, Outcome.FINISHED, DroppedMessages.Cause.RESERVED_TOPIC);
+            case WRITTEN -> {
+                if (packetId == 0) {
+                    yield Outcome.FINISHED;
+                }
+                awaitAcknowledgement(delivery, packetId, false);
+                yield Outcome.IN_FLIGHT;
             }
-            if (delivery.group() == null) { // a shared subscription retries it
-                countDropped(1);
-                context.dropped().add(1);
-            }
-            return Outcome.TOO_LARGE;
+        };
+    }
+
+    /** Counts a message that is not sent. A shared subscription's group keeps it, or has counted it with its topic. */
+    private Outcome skip(MqttDelivery delivery, Outcome outcome, DroppedMessages.Cause cause) {
+        if (delivery.group() == null || cause == DroppedMessages.Cause.MESSAGE_EXPIRED) {
+            reportDropped(1, cause);
         }
-        if (packetId == 0) {
-            return Outcome.FINISHED;
-        }
-        awaitAcknowledgement(delivery, packetId, false);
-        return Outcome.IN_FLIGHT;
+        return outcome;
     }
 
     private void awaitAcknowledgement(MqttDelivery delivery, int packetId, boolean isReceived) {
@@ -378,8 +399,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
         if (sessionQueue != null) {
             sessionQueue.onDeleted(location);
         }
-        countDropped(lost.size());
-        context.dropped().report(connection.id(), lost.size(), DroppedMessages.Cause.DELETED);
+        reportDropped(lost.size(), DroppedMessages.Cause.DELETED);
         lost.forEach(delivery -> delivery.settle(true));
     }
 
@@ -451,8 +471,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
         List<MqttDelivery> dropped = new ArrayList<>();
         waiting.removeIf(delivery -> isDroppable(delivery) && delivery.sinceMs() < beforeMs && dropped.add(delivery));
         dropped.forEach(delivery -> deliveryBytes -= delivery.heapBytes());
-        countDropped(dropped.size());
-        context.dropped().add(dropped.size());
+        reportDropped(dropped.size(), DroppedMessages.Cause.SLOW);
         shrink();
         charge();
         MqttDelivery queued = waiting.peek();

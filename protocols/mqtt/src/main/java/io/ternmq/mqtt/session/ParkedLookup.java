@@ -4,6 +4,7 @@ import io.ternmq.mqtt.topic.FilterSketch;
 import io.ternmq.pubsub.LocalReads;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -39,6 +40,18 @@ final class ParkedLookup {
         this.countMax = (int) Math.min(POSITIONS_MAX, limits.messagesMax()) + 1;
         this.fromMs = parkedMs - TIME_MARGIN_MS;
         this.lowestPosition = lowestPosition;
+    }
+
+    /** Counts the references that each of the sessions, of which there must be one, has got since it was parked. */
+    static int[] count(LocalReads reads, SessionLimits limits, List<ParkedSession> sessions) {
+        ParkedLookup lookup = new ParkedLookup(
+                reads,
+                limits,
+                sessions.stream().mapToLong(ParkedSession::parkedMs).min().orElseThrow(),
+                sessions.stream().mapToLong(ParkedSession::position).min().orElseThrow());
+        return sessions.stream()
+                .mapToInt(session -> lookup.positions(session, session.position()).length)
+                .toArray();
     }
 
     /** Returns the log positions of a session's newest references from {@code fromPosition} on, in ascending order. */

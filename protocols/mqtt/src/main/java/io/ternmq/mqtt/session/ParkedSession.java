@@ -35,6 +35,15 @@ record ParkedSession(
                 + new StoredFlightText().format(flight.stored()) + "\n" + new SessionText().format(row);
     }
 
+    /** Returns a copy that suffices to look up the session's references. */
+    ParkedSession withoutQueue() {
+        return new ParkedSession(position, parkedMs, expiresMs, List.of(), InFlightState.initial(), row);
+    }
+
+    List<String> filters() {
+        return row.subscriptions().stream().map(SubscriptionOptions::filter).toList();
+    }
+
     /** Returns the topic filters whose messages are queued while the client is offline. */
     List<String> queueingFilters() {
         return row.subscriptions().stream()

@@ -18,10 +18,12 @@ import io.ternmq.pubsub.LoggingCallback;
 import io.ternmq.pubsub.PagedMap;
 import io.ternmq.pubsub.StateStore;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -54,6 +56,7 @@ final class ParkedSessions {
     private final LogTailers<?> tailers;
     private final PagedMap pages;
     private final Charge charge;
+    private final ParkedDiscards discards;
 
     /** The client ids whose entries in the pages are stale, because the session was resumed or discarded. */
     private final NavigableSet<String> voided = new TreeSet<>();
@@ -88,6 +91,7 @@ final class ParkedSessions {
         this.context = context;
         this.state = context.pubSub().state();
         this.tailers = tailers;
+        this.discards = new ParkedDiscards(context);
         this.pages = state.openMap("sessions");
         this.charge = context.account().newCharge(MemoryUse.METADATA);
         state.table().keys(UNPARKED).forEach(key -> voided.add(key.name(0)));
@@ -257,6 +261,10 @@ final class ParkedSessions {
         }));
     }
 
+    ParkedDiscards discards() {
+        return discards;
+    }
+
     boolean isRewriting() {
         return isRewriting;
     }
@@ -271,8 +279,8 @@ final class ParkedSessions {
         private final PagedMap.Rewrite rewrite = pages.rewrite();
         private final AtomicBatch batch = state.newBatch();
         private final List<String> clientIds = new ArrayList<>();
+        private final Map<String, ParkedSession> expired = new HashMap<>();
         private long addedSubscriptions;
-        private int expired;
 
         AtomicBatch batch() {
             return batch;
@@ -312,7 +320,11 @@ final class ParkedSessions {
                 if (isStored) {
                     clientIds.forEach(voided::remove);
                     subscriptionCount += addedSubscriptions;
-                    expiredCount += expired;
+                    expiredCount += expired.size();
+                    expired.forEach((clientId, session) -> discards.add(
+                            clientId,
+                            session,
+                            DroppedMessages.Cause.ofExpiry(session.row().expiryS(), context.limits())));
                 }
                 next.accept(isStored);
             }));
@@ -342,7 +354,7 @@ final class ParkedSessions {
     }
 
     private void scan(String from) {
-        if (isRewriting) {
+        if (isRewriting || discards.isBusy()) {
             context.pubSub().later(1, () -> scan(from));
             return;
         }
@@ -355,7 +367,7 @@ final class ParkedSessions {
                 from(next).entries().forEach((clientId, session) -> {
                     long expiresMs = session.heldExpiresMs(context.pubSub());
                     if (expiresMs <= nowMs && !busy.contains(clientId) && changes.put(clientId, null)) {
-                        changes.expired++;
+                        changes.expired.put(clientId, session);
                         changes.addedSubscriptions -=
                                 session.row().subscriptions().size();
                         deleteQueue(session, changes.batch);

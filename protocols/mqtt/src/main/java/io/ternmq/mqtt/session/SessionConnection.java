@@ -6,7 +6,7 @@ import io.ternmq.protocol.limit.Owner;
 
 /** A client's connection as its session sees it. Confined to the MQTT event loop. */
 public interface SessionConnection {
-    /** Returns the client's principal with its current permissions. */
+    /** Returns the client's principal with its current permissions. It is unauthenticated once the login has ended. */
     Principal principal();
 
     String id();
@@ -27,9 +27,9 @@ public interface SessionConnection {
      *
      * @param message the delivery's message, just returned by the cache
      * @param packetId 0 for QoS 0
-     * @return false if the message has expired or exceeds the client's Maximum Packet Size
      */
-    boolean publish(MqttDelivery delivery, ApplicationMessage message, int packetId, boolean isDuplicate, long nowMs);
+    PublishResult publish(
+            MqttDelivery delivery, ApplicationMessage message, int packetId, boolean isDuplicate, long nowMs);
 
     /** Writes a PUBREL. */
     void release(int packetId);
@@ -40,6 +40,14 @@ public interface SessionConnection {
     void subscriptionsChanged();
 
     void end(CloseReason reason);
+
+    enum PublishResult {
+        WRITTEN,
+        EXPIRED,
+        /** Exceeds the client's Maximum Packet Size. */
+        TOO_LARGE,
+        RESERVED_TOPIC
+    }
 
     enum CloseReason {
         TAKEN_OVER,

@@ -72,19 +72,12 @@ final class SessionListing {
 
     /** Runs on a reader thread. */
     private Map<String, Integer> count(LocalReads reads, Map<String, ParkedSession> parked) {
-        ParkedLookup lookup = new ParkedLookup(
-                reads,
-                sessions.context().limits(),
-                parked.values().stream()
-                        .mapToLong(ParkedSession::parkedMs)
-                        .min()
-                        .orElseThrow(),
-                parked.values().stream()
-                        .mapToLong(ParkedSession::position)
-                        .min()
-                        .orElseThrow());
+        List<String> ids = List.copyOf(parked.keySet());
+        int[] found = ParkedLookup.count(reads, sessions.context().limits(), List.copyOf(parked.values()));
         Map<String, Integer> counts = new HashMap<>();
-        parked.forEach((id, session) -> counts.put(id, lookup.positions(session, session.position()).length));
+        for (int i = 0; i < found.length; i++) {
+            counts.put(ids.get(i), found[i]);
+        }
         return counts;
     }
 

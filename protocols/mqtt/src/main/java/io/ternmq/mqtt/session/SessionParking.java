@@ -168,7 +168,7 @@ final class SessionParking {
                 || !context.pubSub().publisher().isLoaded()) {
             return false;
         }
-        Principal user = session.principal();
+        Principal user = session.user();
         long chars = 0;
         for (Subscriber subscriber : session.subscribers().values()) {
             String filter = subscriber.options().filter();
@@ -244,11 +244,19 @@ final class SessionParking {
             parked.deleteQueue(stored, batch);
             context.store().putDroppedCount(batch, clientId, 0);
             parked.setBusy(clientId, true);
+            DroppedMessages.Cause cause =
+                    stored.heldExpiresMs(context.pubSub()) > context.pubSub().nowMs()
+                            ? DroppedMessages.Cause.SESSION_DELETED
+                            : DroppedMessages.Cause.ofExpiry(stored.row().expiryS(), context.limits());
+            Callback<Boolean> counting = callback.after(removed -> {
+                parked.discards().add(clientId, stored, cause);
+                callback.onSuccess(true);
+            });
             parked.remove(
                     clientId,
                     stored,
                     batch,
-                    new ReservationCallback<>(() -> parked.setBusy(clientId, false), callback));
+                    new ReservationCallback<>(() -> parked.setBusy(clientId, false), counting));
         }
     }
 
@@ -257,11 +265,7 @@ final class SessionParking {
         Charge reserved = context.account().newCharge(MemoryUse.METADATA);
         if (partitionsProblem != null) {
             callback.onRejected(new RejectedException(ErrorCode.BUSY, partitionsProblem));
-        } else if (!reserved.tryAdd(heapBytes(
-                clientId,
-                stored.row().subscriptions().stream()
-                        .map(SubscriptionOptions::filter)
-                        .toList()))) {
+        } else if (!reserved.tryAdd(heapBytes(clientId, stored.filters()))) {
             callback.onRejected(RejectedException.overBudget(context.account(), MemoryUse.METADATA));
         } else {
             parked.setBusy(clientId, true);

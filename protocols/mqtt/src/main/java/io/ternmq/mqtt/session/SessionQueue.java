@@ -123,14 +123,16 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
         return droppedCount;
     }
 
-    void countDropped(long count) {
-        droppedCount += count;
-        isDirty |= count > 0;
+    void reportDropped(long count, DroppedMessages.Cause cause) {
+        long lost = context.dropped().report(clientId, count, cause);
+        droppedCount += lost;
+        isDirty |= lost > 0;
     }
 
-    private void reportDropped(long count, DroppedMessages.Cause cause) {
-        countDropped(count);
-        context.dropped().report(clientId, count, cause);
+    /** Reports the messages that an ending session leaves behind. The client has those for which it has sent a PUBREC. */
+    void dropAll(DroppedMessages.Cause cause) {
+        trim();
+        reportDropped(backlog() - flight.size(), cause);
     }
 
     /** Drops the messages before the offset. Those that have been read may still be sent, and do not count. */
@@ -456,6 +458,7 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
     /** Marks unreadable offsets as acknowledged, so that they do not block progress. */
     private void skipTo(long nextOffset) {
         for (; readTo < nextOffset; readTo++) {
+            reportDropped(flight.isDone(readTo) ? 0 : 1, DroppedMessages.Cause.UNREADABLE);
             done(readTo);
         }
     }

@@ -141,12 +141,12 @@ final class SharedSubscriptionMember implements Callback<Received> {
     }
 
     private boolean isAuthorized() {
-        return pubSub.access()
-                .mayDeliver(
-                        connection.principal(),
-                        connection.id(),
+        return connection
+                .principal()
+                .mayReceivePublished(
                         Objects.requireNonNullElse(shared.filter().brokerTopic(), ANY_FIRST_LEVEL),
                         shared.filter().toString(),
+                        connection.id(),
                         shared.group());
     }
 

@@ -3,6 +3,7 @@ package io.ternmq.mqtt.session;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.mqtt.message.ApplicationMessage;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
@@ -11,6 +12,7 @@ import io.ternmq.pubsub.PubSub;
 import io.ternmq.pubsub.TailListener;
 import io.ternmq.pubsub.TailSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -43,6 +45,10 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
     private final Subscriptions subscriptions;
     private final Supplier<ParkedSessions> parked;
     private final RetainRequests retainRequests;
+
+    /** The sessions whose subscriptions the last matched message would have reached, had their rights remained. */
+    private Set<MqttSession> revoked = Set.of();
+
     private long referenceBytes;
 
     /** @param parked supplies the parked sessions; not called until the first message is routed */
@@ -105,6 +111,9 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
             boolean needsMatching = at == begin || !isLikePrevious(messages, at);
             ApplicationMessage message = messages.get(at++);
             matches = needsMatching ? matches(message) : matches;
+            if (message.qos() > 0 && !revoked.isEmpty()) {
+                revoked.forEach(session -> session.reportDropped(1, DroppedMessages.Cause.NOT_AUTHORIZED));
+            }
             long bytesBefore = bytes;
             if (message.qos() > 0 && parkedSessions.isUsed()) {
                 long[] keys = parkedSessions.keys(message);
@@ -172,23 +181,32 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
 
     private Map<MqttSession, SubscriptionMatch> matches(ApplicationMessage message) {
         Map<MqttSession, SubscriptionMatch> matches = new LinkedHashMap<>(2);
+        revoked = Set.of();
         subscriptions.match(message.topic(), subscriber -> {
             MqttSession session = subscriber.session();
             boolean isEcho = subscriber.options().isNoLocal() && message.isPublishedBy(session.clientId());
-            if (!isEcho && isPermitted(session, message)) {
+            if (isEcho) {
+                return;
+            }
+            // The outbox checks again. This check keeps out the messages from before a right was granted.
+            Principal user = session.user();
+            if (user.mayReceivePublished(message.brokerTopic(), message.topic(), session.clientId())) {
                 matches.computeIfAbsent(session, missing -> new SubscriptionMatch())
                         .add(subscriber.options());
+            } else if (subscriber.options().qos() > 0 && isRevoked(subscriber, user)) {
+                revoked = revoked.isEmpty() ? new HashSet<>() : revoked;
+                revoked.add(session);
             }
         });
         return matches;
     }
 
-    /**
-     * Returns whether the session's user may receive from the topic. The check keeps messages that {@link Outbox} would
-     * refuse to deliver out of the queues. It also keeps out messages sent before the user was granted permission.
-     */
-    private boolean isPermitted(MqttSession session, ApplicationMessage message) {
-        return session.principal().mayReceivePublished(message.brokerTopic(), message.topic(), session.clientId());
+    /** Returns whether the subscription would be rejected now. A filter that is wider than its rights loses nothing. */
+    private static boolean isRevoked(Subscriber subscriber, Principal user) {
+        return !user.maySubscribe(
+                subscriber.filter().brokerTopic(),
+                subscriber.options().filter(),
+                subscriber.session().clientId());
     }
 
     /**

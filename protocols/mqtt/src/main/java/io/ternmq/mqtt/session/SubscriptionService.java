@@ -227,7 +227,7 @@ public final class SubscriptionService {
         }
 
         private void deliverRetained(SubscriptionOptions options) {
-            Principal user = session.principal();
+            Principal user = session.user();
             String clientId = session.clientId();
             RetainedMatches matches = new RetainedMatches(sessions.retained(), options, mayReceive(user, clientId));
             if (matches.isEmpty()) {
