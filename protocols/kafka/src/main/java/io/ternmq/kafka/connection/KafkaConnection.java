@@ -156,7 +156,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
         return principal.isAuthenticated() && !hasTokenExpired();
     }
 
-    private boolean hasTokenExpired() {
+    boolean hasTokenExpired() {
         return token != null && context.authenticator.remainingMs(token) <= 0;
     }
 

@@ -292,6 +292,11 @@ final class RequestPipeline {
 
     private void writeResponses() {
         while (!started.isEmpty() && started.element().isComplete()) {
+            // A fetch may have waited past the expiry. Stored records are still acknowledged, which avoids duplicates.
+            if (started.element().mode == ApiTable.Mode.SERIAL && connection.hasTokenExpired()) {
+                connection.close();
+                return;
+            }
             if (mustWaitForMemory(started.element())) {
                 if (pauses == 0) {
                     connection.hit(LimitKind.RESPONSE_MEMORY);
