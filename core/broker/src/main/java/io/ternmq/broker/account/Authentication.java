@@ -520,10 +520,10 @@ public final class Authentication implements Authenticator {
         Principal now = providerUsers.find(login.identity());
         Principal.SessionLogin session = login.session();
         // An event stream must not keep the groups of a sign-in for longer than its session.
-        if (!now.isAuthenticated()
-                || remainingMs(login) <= 0
-                || (session != null && session.expiresMs() <= clock.time())) {
+        if (!now.isAuthenticated() || (session != null && session.expiresMs() <= clock.time())) {
             return Principal.UNAUTHENTICATED;
+        } else if (remainingMs(login) <= 0) {
+            return Principal.TOKEN_EXPIRED;
         } else if (now.hasSameVersion(login)) {
             return login;
         }

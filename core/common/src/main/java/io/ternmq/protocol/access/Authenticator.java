@@ -115,7 +115,8 @@ public interface Authenticator {
      *
      * @return {@link Principal#UNAUTHENTICATED} if the user was disabled or deleted (even if the name is in use again), if the login's
      *     token or session is no longer valid, or if the login was anonymous and the server now requires one;
-     *     {@link Principal#SECRET_EXPIRED} if its secret is no longer valid
+     *     {@link Principal#SECRET_EXPIRED} if its secret is no longer valid;
+     *     {@link Principal#TOKEN_EXPIRED} if its provider's token has expired
      */
     Principal current(Principal login);
 

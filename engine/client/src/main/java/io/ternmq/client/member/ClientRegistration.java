@@ -436,6 +436,14 @@ public final class ClientRegistration implements ConnectionListener {
         }
     }
 
+    /** Brokers authorize replies and transaction checks by the last heartbeat's token, which may soon expire. */
+    @Override
+    public void tokenChanged() {
+        if (!isIdle()) {
+            heartbeatAll();
+        }
+    }
+
     @Override
     public void lost(ServerConnection connection) {
         if (!isIdle() && routeCache.isBroker(connection.address())) {

@@ -16,6 +16,7 @@ public final class TokenRenewal implements AutoCloseable {
     private final Thread thread = new Thread(this::renew, "tern-token");
     private final Semaphore rejections = new Semaphore(0);
     private volatile BearerToken token;
+    private volatile Runnable listener = () -> {};
     private volatile boolean isClosed;
 
     /** Blocks for the first token, and throws if there is none. */
@@ -28,6 +29,11 @@ public final class TokenRenewal implements AutoCloseable {
 
     public String current() {
         return token.value();
+    }
+
+    /** Sets what to run, on the renewing thread, when the token has changed. */
+    public void onChanged(Runnable newListener) {
+        listener = newListener;
     }
 
     /** Renews early. A token can become invalid before it expires, when the provider withdraws its key. */
@@ -46,8 +52,12 @@ public final class TokenRenewal implements AutoCloseable {
                 TimeUnit.MILLISECONDS.sleep(pauseMs);
                 long leftMs = isFailing ? 0 : token.lifetime().toMillis() / 2 - pauseMs;
                 boolean wasRejected = rejections.tryAcquire(leftMs, TimeUnit.MILLISECONDS) && !isFailing;
+                String former = token.value();
                 token = source.fetch();
                 isFailing = false;
+                if (!token.value().equals(former)) {
+                    listener.run();
+                }
                 pauseMs = wasRejected
                         ? Math.max(
                                 DELAY_MS_MIN,

@@ -105,7 +105,9 @@ public final class RecallClient {
                 isOfOtherMessage(response) ? RecallResult.UNKNOWN : RecallResult.DELIVERED;
             case ResponseCode.QUERY_NOT_FOUND, ResponseCode.TOPIC_NOT_EXIST -> RecallResult.UNKNOWN;
             case ResponseCode.NO_PERMISSION ->
-                throw new UnsupportedException("cannot " + what + ": the server says " + response.remark());
+                throw WireErrors.isTokenExpired(response)
+                        ? WireErrors.rejected(what, response)
+                        : new UnsupportedException("cannot " + what + ": the server says " + response.remark());
             default -> throw WireErrors.changeFailed(what, response);
         };
     }

@@ -61,6 +61,7 @@ final class ConnectionContext {
         this.tokens = tokens;
         this.clock = clock;
         this.startNs = clock.nanoTime();
+        tokens.ifPresent(renewal -> renewal.onChanged(() -> listeners.forEach(ConnectionListener::tokenChanged)));
     }
 
     /** Returns monotonic milliseconds since creation. */

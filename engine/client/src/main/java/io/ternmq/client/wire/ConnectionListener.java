@@ -8,4 +8,7 @@ public interface ConnectionListener {
 
     /** Called when the connection is lost. The next request reopens it. */
     void lost(ServerConnection serverConnection);
+
+    /** Called when requests begin to carry a new token, on the thread that has renewed it. */
+    default void tokenChanged() {}
 }

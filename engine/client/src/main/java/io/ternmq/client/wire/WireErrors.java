@@ -29,6 +29,9 @@ public final class WireErrors {
      */
     public static TernMQException rejected(String what, RemotingFrame response) {
         String message = "cannot " + what + ": " + firstLine(response.remark()) + " (code " + response.code() + ')';
+        if (isTokenExpired(response)) {
+            return new UnavailableException(message);
+        }
         return switch (response.code()) {
             case ResponseCode.SYSTEM_BUSY, ResponseCode.FLOW_CONTROL, ResponseCode.POLLING_FULL ->
                 new BusyException(message);
@@ -57,6 +60,12 @@ public final class WireErrors {
         return response.code() == ResponseCode.SYSTEM_ERROR
                 ? new OutcomeUnknownException(String.valueOf(failure.getMessage()))
                 : failure;
+    }
+
+    /** Returns whether the request failed only for want of a new token, so that it is worth repeating. */
+    public static boolean isTokenExpired(RemotingFrame response) {
+        return response.code() == ResponseCode.NO_PERMISSION
+                && String.valueOf(response.remark()).startsWith("token: expired");
     }
 
     /** RocketMQ's brokers append a stack trace to the remark. */

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.ternmq.Filter;
 import io.ternmq.StartAt;
 import io.ternmq.UnavailableException;
+import io.ternmq.client.oauth.BearerToken;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.wire.Connections;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +69,24 @@ class ClientRegistrationTest {
         assertThat(heartbeats().get(0)).contains("payments");
         timer.turn(HEARTBEAT);
         await().until(() -> heartbeats().size() == 2);
+    }
+
+    /** Brokers authorize replies and transaction checks by the token of the last heartbeat. */
+    @Test
+    void aNewTokenIsRegisteredBeforeTheNextHeartbeatIsDue() {
+        serve();
+        var token = new AtomicReference<>("old");
+        try (Connections renewing = TurnedConnections.timeless(() -> new BearerToken(token.get(), Duration.ZERO))) {
+            var routes = new RouteCache(
+                    new NameServers(renewing, List.of(server.address())), renewing, System::nanoTime, 5_000);
+            var parts = new ClientRegistration.Parts("me", renewing, routes, System::currentTimeMillis, 5_000);
+            new ClientRegistration(parts, timer).joinProducers("payments").join();
+
+            token.set("new");
+
+            await().until(() -> LocalBroker.asked(server, RequestCode.HEART_BEAT).stream()
+                    .anyMatch(asked -> asked.fields().containsValue("new")));
+        }
     }
 
     @Test

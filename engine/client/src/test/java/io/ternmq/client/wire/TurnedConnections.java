@@ -1,6 +1,7 @@
 package io.ternmq.client.wire;
 
 import io.ternmq.Tls;
+import io.ternmq.client.oauth.BearerToken;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +14,19 @@ public final class TurnedConnections {
     /** Opens connections whose requests never time out. */
     public static Connections timeless() {
         return new TurnedConnections().open();
+    }
+
+    public static Connections timeless(BearerToken.Source tokens) {
+        var limits = new ConnectionLimits(100, 1 << 20, ConnectionLimits.DEFAULT.frames(), 60_000, 10, 100);
+        return new Connections(
+                new ConnectionSettings(
+                        1,
+                        limits,
+                        Optional.empty(),
+                        Optional.empty(),
+                        ConnectionSettings.REQUEST_TIMEOUT_DEFAULT,
+                        Optional.of(tokens)),
+                () -> 0);
     }
 
     public Connections open() {

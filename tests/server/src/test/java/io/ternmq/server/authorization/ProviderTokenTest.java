@@ -1,6 +1,7 @@
 package io.ternmq.server.authorization;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.nimbusds.jose.JOSEException;
@@ -16,15 +17,21 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpServer;
+import io.ternmq.Lease;
 import io.ternmq.Message;
+import io.ternmq.Receiver;
+import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
+import io.ternmq.UnavailableException;
 import io.ternmq.client.oauth.BearerToken;
 import io.ternmq.server.HttpApi;
 import io.ternmq.server.MqttPackets;
 import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import io.ternmq.server.cli.CommandRun;
+import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,12 +43,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -210,6 +220,70 @@ class ProviderTokenTest {
             aheadMs.addAndGet(HOUR_S * 1_000);
             assertThat(forgotten.getInputStream().read()).isEqualTo(-1);
             assertThat(logIn(renewed, token(Map.of()))).isPositive();
+        }
+    }
+
+    @Test
+    void aWaitingKafkaFetchGetsNothingAfterTheExpiry() throws Exception {
+        String topic = "shop-late";
+        admin.text("PUT", "topics/" + topic, "{\"partitions\": 1}");
+        try (Socket consumer = kafka()) {
+            assertThat(logIn(consumer, token(Map.of()))).isPositive();
+            var fetch = new DataOutputStream(new BufferedOutputStream(consumer.getOutputStream()));
+            fetch.writeInt(53 + topic.length());
+            fetch.writeLong(0x0001_0004_0000_0000L); // Fetch, version 4, and the correlation id
+            fetch.writeUTF("");
+            for (int field : new int[] {-1, Integer.MAX_VALUE, 1, 1 << 20}) { // replica, wait, and the two sizes
+                fetch.writeInt(field);
+            }
+            fetch.writeByte(0);
+            fetch.writeInt(1);
+            fetch.writeUTF(topic);
+            for (int field : new int[] {1, 0, 0, 0, 1 << 20}) { // one partition, from offset 0
+                fetch.writeInt(field);
+            }
+            fetch.flush();
+            await().atMost(SecuredServer.TIMEOUT)
+                    .untilAsserted(() -> assertThat(admin.text("GET", "/metrics", ""))
+                            .containsPattern("ternmq_waiting_consumers\\S* [1-9]"));
+
+            aheadMs.addAndGet(HOUR_S * 1_000);
+            admin.text("POST", "topics/" + topic + "/messages", "{}");
+
+            assertThat(consumer.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
+    /** An outbox would put a message aside for good after an {@code InvalidRequestException}. */
+    @Test
+    void theJavaClientReportsAnExpiredTokenAsAPassingFailureAndLosesNoLeasedMessage() throws Exception {
+        admin.text("PUT", "users/oidc:worker", "{\"role\": \"operator\"}");
+        admin.text("PUT", "topics/jobs", "{\"partitions\": 1}");
+        var current = new AtomicReference<>(token(Map.of("sub", "worker")));
+        BearerToken.Source source = () -> new BearerToken(current.get(), Duration.ofHours(1));
+        try (TernMQ queue = PatientClient.at("tern://" + server.address())
+                        .using(source)
+                        .open();
+                Receiver receiver = queue.receiver("workers", "jobs")
+                        .startAt(StartAt.EARLIEST)
+                        .open()) {
+            queue.send(Message.to("jobs").body("leased"));
+            Lease lease = receiver.receive(1, SecuredServer.TIMEOUT).get(0);
+            queue.send(Message.to("jobs").body("delayed").delay(Duration.ofMinutes(30)));
+
+            aheadMs.addAndGet(HOUR_S * 1_000);
+
+            assertThatThrownBy(() -> queue.send(Message.to("jobs").body("late")))
+                    .isInstanceOf(UnavailableException.class)
+                    .hasMessageContaining("token: expired");
+            assertThatThrownBy(lease::ack).isInstanceOf(UnavailableException.class);
+            current.set(token(Map.of("sub", "worker")));
+            Set<String> received = new HashSet<>();
+            await().atMost(SecuredServer.TIMEOUT).ignoreExceptions().untilAsserted(() -> {
+                receiver.receive(2, SecuredServer.TIMEOUT)
+                        .forEach(next -> received.add(next.message().text()));
+                assertThat(received).containsOnly("leased", "delayed");
+            });
         }
     }
 
