@@ -63,6 +63,9 @@ class ClusterSoakTest {
                                 Fault.RESTORE)
                         .from(Release.V0_2)
                         .reaching(Goal.FREED_MIDDLE_SEGMENT, Goal.SEND_DURING_UPGRADE),
+                once(Deployment.CLUSTER, List.of(Workload.KAFKA, Workload.DELAYS), UPGRADE)
+                        .from(Release.V0_3)
+                        .reaching(Goal.SEND_DURING_UPGRADE, Goal.RECOVERED_OFFSET, Goal.DELAYED_DELIVERY),
                 once(
                                 Deployment.CLUSTER,
                                 List.of(Workload.ORDERED),

@@ -13,9 +13,10 @@ import java.util.stream.Stream;
 enum Release {
     V0_1("0.1"),
     V0_2("0.2"),
-    V0_3("0.3");
+    V0_3("0.3"),
+    V0_4("0.4");
 
-    static final Release LAST = V0_3;
+    static final Release LAST = V0_4;
     private static final Path SCRIPT = Path.of("tests", "checker", "build-released");
 
     private final String number;

@@ -72,7 +72,8 @@ final class Run {
                 .map(kind -> new OutboxSite(testbed, kind, current, new OutboxSenders(output)));
         Version first = scenario.upgrades() ? Sandbox.released() : current;
         // Earlier releases have no outbox.
-        boolean upgradesApplications = outbox.isPresent() && scenario.upgrades() && scenario.release() == Release.V0_3;
+        boolean upgradesApplications =
+                outbox.isPresent() && scenario.upgrades() && scenario.release().compareTo(Release.V0_3) >= 0;
         var random = new Random(Long.hashCode(scenario.seed() * 0x9E3779B97F4A7C15L));
         target = scenario.target()
                 .create(

@@ -103,6 +103,11 @@ class StandaloneSoakTest {
                         .reaching(Goal.FREED_MIDDLE_SEGMENT, Goal.RESTORED_MESSAGE),
                 once(Deployment.FILE, List.of(Workload.ARCHIVE), Fault.UPGRADE, INDEX_CORRUPTION)
                         .reaching(Goal.FREED_MIDDLE_SEGMENT),
+                once(
+                                Deployment.POSTGRESQL,
+                                List.of(Workload.DELAYS, Workload.CANCELLATIONS, Workload.DEDUPLICATION),
+                                Fault.UPGRADE)
+                        .reaching(Goal.SEND_DURING_UPGRADE, Goal.CANCELLATION),
                 once(Deployment.SERVER, List.of(Workload.RECORD_BATCHES), POWER_LOSS)
                         .reaching(Goal.COMPRESSED_BATCH),
                 once(
@@ -113,6 +118,9 @@ class StandaloneSoakTest {
                         .reaching(Goal.COORDINATOR_CRASH),
                 once(Deployment.OUTBOX, List.of(Workload.OUTBOX), KILL, CLIENT_KILL, POWER_LOSS, Fault.UPGRADE)
                         .reaching(Goal.COMMIT_WITHOUT_SERVER, Goal.SECOND_APPLICATION),
+                once(Deployment.OUTBOX, List.of(Workload.OUTBOX), Fault.UPGRADE)
+                        .from(Release.V0_3)
+                        .reaching(Goal.SEND_DURING_UPGRADE, Goal.SECOND_APPLICATION),
                 once(Deployment.OUTBOX_MYSQL, List.of(Workload.OUTBOX), Fault.WRONG_SECRET, Fault.LONG_OUTAGE)
                         .reaching(Goal.COMMIT_WITHOUT_SERVER, Goal.COMMIT_WITH_WRONG_SECRET, Goal.SECOND_APPLICATION),
                 once(

@@ -65,7 +65,10 @@ final class OutboxFaults {
         applications.forEach(Machine::kill);
         site.setWritable(fault.servers(), AdminClient.PLAIN_TOPIC, true);
         readOnly.complete(Outcome.OK);
-        long newest = site.handBack();
+        if (released.ignoresTakenRows()) {
+            site.handBack();
+        }
+        long newest = site.newestRow();
         applications.forEach(application -> site.startOn(fault.servers(), application, released));
         site.awaitPickedUp(newest);
     }

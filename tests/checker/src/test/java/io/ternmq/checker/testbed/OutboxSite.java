@@ -104,15 +104,18 @@ public final class OutboxSite {
         awaitCount("see a row that the relay has taken", "half IS NOT NULL", true);
     }
 
-    /** Returns the key of the newest row. */
-    public long handBack() {
+    public void handBack() {
         Sql.insist(database, "hand back the rows in", () -> Sql.run(url(), HAND_BACK));
+    }
+
+    /** Returns the key of the newest row. */
+    public long newestRow() {
         return number("SELECT max(seq) FROM tern_outbox_waiting").orElseThrow();
     }
 
-    /** Waits until release 0.3 has picked up all rows up to this one. */
+    /** Waits until the release has picked up all rows up to this one. */
     public void awaitPickedUp(long seq) {
-        awaitCount("see release 0.3 pick up the rows of the newer version", "seq <= " + seq, false);
+        awaitCount("see the release pick up the rows of the newer version", "seq <= " + seq, false);
     }
 
     private void awaitCount(String description, String condition, boolean hasAny) {
