@@ -441,7 +441,7 @@ public interface Admin {
 
     /**
      * Returns the feature level, which decides the formats that are written: 2 for those of version 0.1, 3 for those
-     * of 0.2, and 4 for those of 0.3. A database queue has none.
+     * of 0.2, and one more for each later version. A database queue has none.
      */
     default int featureLevel() {
         throw unsupported("featureLevel");

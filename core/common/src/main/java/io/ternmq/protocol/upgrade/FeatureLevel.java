@@ -17,12 +17,14 @@ public enum FeatureLevel {
     /** The formats of version 0.3. */
     V0_3(4),
     /** The formats of version 0.4. */
-    V0_4(5);
+    V0_4(5),
+    /** The formats of version 0.5. */
+    V0_5(6);
 
     /** The level of data that stores none. */
     public static final FeatureLevel OLDEST = V0_1;
 
-    public static final FeatureLevel NEWEST = V0_4;
+    public static final FeatureLevel NEWEST = V0_5;
 
     private final int number;
 

@@ -169,7 +169,7 @@ class ConsoleTest extends ConsoleScenarios {
         try (Console own = Console.start(Console.Setup.CLUSTER, other, "feature.level=2")) {
             page.go(own.page("settings"));
             page.click("Finalize upgrade");
-            page.sees("The feature level rises to 5");
+            page.sees("The feature level rises to 6");
             page.click("Finalize upgrade");
             page.sees("The upgrade is final");
             page.seesNoMore("Finalize upgrade");

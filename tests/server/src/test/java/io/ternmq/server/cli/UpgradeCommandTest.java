@@ -35,11 +35,11 @@ class UpgradeCommandTest {
         try (var server = ServerFixture.start(folder)) {
             var tern = new ServerCommands(server.address());
             tern.succeed("upgrade status");
-            assertThat(tern.out()).contains("feature level 5, the newest");
+            assertThat(tern.out()).contains("feature level 6, the newest");
             tern.succeed("upgrade finalize");
             assertThat(tern.out()).contains("nothing to change");
         }
-        assertThat(folder.resolve("format")).hasContent("4");
+        assertThat(folder.resolve("format")).hasContent("5");
     }
 
     @ParameterizedTest
@@ -54,10 +54,10 @@ class UpgradeCommandTest {
             tern.succeed("cluster add-shard --shards 2");
             tern.succeed("doctor");
             assertThat(tern.out())
-                    .containsPattern("warn +upgrade +feature level 2 of 5")
+                    .containsPattern("warn +upgrade +feature level 2 of 6")
                     .contains("tern upgrade finalize");
-            tern.fail("upgrade finalize --level 6");
-            assertThat(tern.err()).contains("level: 6 (expected: at most 5");
+            tern.fail("upgrade finalize --level 7");
+            assertThat(tern.err()).contains("level: 7 (expected: at most 6");
             assertThat(mq.admin().featureLevel()).isEqualTo(2);
             assertThat(folder.resolve("format")).doesNotExist();
 
@@ -66,22 +66,22 @@ class UpgradeCommandTest {
                 case "java" -> assertThat(mq.admin().finalizeUpgrade()).isTrue();
                 default ->
                     assertThat(new HttpApi(server.server().httpPorts().get(0), "")
-                                    .json("PUT", "cluster/upgrade", "{\"level\": 5}")
+                                    .json("PUT", "cluster/upgrade", "{\"level\": 6}")
                                     .path("level")
                                     .asInt())
-                            .isEqualTo(5);
+                            .isEqualTo(6);
             }
 
-            assertThat(mq.admin().featureLevel()).isEqualTo(5);
+            assertThat(mq.admin().featureLevel()).isEqualTo(6);
             tern.fail("upgrade finalize --level 2");
-            assertThat(tern.err()).contains("level: 2 (expected: at least 5");
+            assertThat(tern.err()).contains("level: 2 (expected: at least 6");
             tern.succeed("audit");
             assertThat(tern.out()).contains("upgrade finalize");
         }
         try (var server = ServerFixture.start(folder, port, "grpc.enabled=false", "feature.level=2")) {
             var tern = new ServerCommands(server.address());
             tern.succeed("upgrade status");
-            assertThat(tern.out()).contains("feature level 5");
+            assertThat(tern.out()).contains("feature level 6");
         }
     }
 
@@ -125,7 +125,7 @@ class UpgradeCommandTest {
             assertThat(data.resolve("format")).hasContent("2");
             assertThat(mq.admin().finalizeUpgrade()).isTrue();
         }
-        assertThat(data.resolve("format")).hasContent("4");
+        assertThat(data.resolve("format")).hasContent("5");
     }
 
     @Test
@@ -170,13 +170,13 @@ class UpgradeCommandTest {
             nodes.get(2).awaitReady();
             await().atMost(TestNode.TIMEOUT).untilAsserted(() -> tern.succeed("upgrade finalize"));
             await().atMost(TestNode.TIMEOUT)
-                    .untilAsserted(() -> assertThat(folder.resolve("n2/format")).hasContent("4"));
+                    .untilAsserted(() -> assertThat(folder.resolve("n2/format")).hasContent("5"));
             await().atMost(TestNode.TIMEOUT).untilAsserted(() -> tern.succeed("list orders --json"));
             assertThat(tern.out()).contains("before");
 
             nodes.get(2).stop();
             nodes.set(2, new TestNode.Forked(releasedTern, third, folder.resolve("locked-out.log")));
-            assertThat(nodes.get(2).awaitFailure()).contains("has format 4", "Nothing was changed");
+            assertThat(nodes.get(2).awaitFailure()).contains("has format 5", "Nothing was changed");
         } finally {
             for (TestNode node : nodes) {
                 node.kill();
