@@ -6,7 +6,10 @@ public enum JobResult {
     ADDED,
     /** The message has taken the place of the pending job, which will never be delivered. */
     REPLACED,
-    /** A job with the key is pending, so the message was not stored. */
+    /**
+     * The message was not stored, because a job with the key is pending, or because the topic's deduplication window
+     * has its id.
+     */
     SKIPPED,
     /** The pending job was cancelled, and will never be delivered. */
     CANCELLED,

@@ -10,6 +10,7 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.send.JobOutcome;
 import io.ternmq.protocol.send.JobRequest;
 import io.ternmq.protocol.send.JobRequest.Action;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
@@ -35,9 +36,11 @@ class JobTest {
     /** They reach every level of the timing wheel. */
     private static final long[] DELAYS_MS = {1, 700, 5_000, HOUR_MS, 3 * HOUR_MS, 1_000 * HOUR_MS};
 
+    private static final LogSettings SETTINGS = LogSettings.defaults().withSizes(262_144, 16_384, 4_096);
+    private static final Map<String, String> WINDOW = Map.of("deduplication.window", "7d");
+
     private final FaultyDisk disk = new FaultyDisk(1);
-    private final ShardFixture shard =
-            new ShardFixture(disk::root, LogSettings.defaults().withSizes(262_144, 16_384, 4_096));
+    private ShardFixture shard = new ShardFixture(disk::root, SETTINGS);
 
     private record Job(String body, long dueMs, long sinceMs) {}
 
@@ -52,11 +55,15 @@ class JobTest {
 
     /** The request id is also the body. */
     private JobOutcome run(JobRequest request, long delayMs) {
+        return run(request, request.requestId(), delayMs);
+    }
+
+    /** @param body also the message id */
+    private JobOutcome run(JobRequest request, String body, long delayMs) {
         Topic topic = Objects.requireNonNull(shard.shard().catalog().topic(TOPIC));
         if (request.isCancel()) {
             return shard.ask(outcome -> JobRule.cancel(topic, request, outcome));
         }
-        String body = request.requestId();
         Map<String, String> properties =
                 new HashMap<>(Map.of(PropertyNames.UNIQUE_KEY, body, PropertyNames.JOB_KEY, request.key()));
         TimerRule.addDestination(properties, TOPIC, 0, shard.clock.time() + delayMs);
@@ -119,6 +126,65 @@ class JobTest {
         shard.advance(2_000 * HOUR_MS);
         assertThat(shard.pendingTimers()).isEmpty();
         assertThat(entries()).isZero();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void anIdIsTakenWhileItsJobIsPendingOrFiredAndARepeatChangesNothing(long seed) {
+        shard.ask(ShardFixture.put(TOPIC, 1, WINDOW));
+        var random = new Random(seed);
+        record Decided(JobRequest request, String id, JobOutcome outcome) {}
+        List<Decided> history = new ArrayList<>();
+        List<String> delivered = new ArrayList<>();
+        Job pending = null;
+        for (int step = 0; step < 80; step++) {
+            var request = new JobRequest(random.nextInt(4) == 0 ? Action.CANCEL : Action.REPLACE, "doc", 0, "r" + step);
+            String id = "m" + (step / 8 + random.nextInt(3));
+            long delayMs = DELAYS_MS[random.nextInt(DELAYS_MS.length - 1)];
+            boolean isTaken = delivered.contains(id) || (pending != null && pending.body.equals(id));
+            JobOutcome expected =
+                    isTaken && !request.isCancel() ? JobOutcome.SKIPPED : request.outcome(pending != null);
+            if (expected != JobOutcome.SKIPPED) {
+                pending = request.isCancel() ? null : new Job(id, shard.clock.time() + delayMs, 0);
+            }
+            assertThat(run(request, id, delayMs)).as("%s of %s", request, id).isEqualTo(expected);
+            history.add(new Decided(request, id, expected));
+
+            shard.maintain();
+            if (random.nextInt(6) == 0) {
+                shard.restartRandomly(random, disk);
+            }
+            if (random.nextInt(4) == 0) {
+                shard.advance(DELAYS_MS[random.nextInt(DELAYS_MS.length - 1)] - random.nextInt(2));
+            }
+            Decided repeated = history.get(random.nextInt(history.size()));
+            assertThat(run(repeated.request, repeated.id, 1)).as("%s", repeated).isEqualTo(repeated.outcome);
+            if (pending != null && pending.dueMs <= shard.clock.time()) {
+                delivered.add(pending.body);
+                pending = null;
+            }
+            assertThat(shard.read(TOPIC)).as("step %s", step).isEqualTo(delivered);
+        }
+        shard.advance(2_000 * HOUR_MS);
+        assertThat(entries()).isZero();
+    }
+
+    @Test
+    void aJobOfThePreviousLevelKeepsItsIdAndSaysSo() {
+        shard.close();
+        shard = new ShardFixture(new FaultyDisk(2)::root, SETTINGS, FeatureLevel.V0_4);
+        shard.ask(ShardFixture.put(TOPIC, 1, WINDOW));
+        var first = new JobRequest(Action.REPLACE, "doc", 0, "first");
+        run(first, "id", HOUR_MS);
+        shard.restart();
+        shard.finalizeUpgrade();
+
+        assertThat(run(new JobRequest(Action.CANCEL, "doc", 0, ""), 0)).isEqualTo(JobOutcome.CANCELLED);
+        assertThat(run(first, "id", 1)).isEqualTo(JobOutcome.ADDED);
+        assertThat(run(new JobRequest(Action.REPLACE, "doc", 0, "second"), "id", 1))
+                .isEqualTo(JobOutcome.SKIPPED);
+        shard.advance(2 * HOUR_MS);
+        assertThat(shard.read(TOPIC)).isEmpty();
     }
 
     @Test

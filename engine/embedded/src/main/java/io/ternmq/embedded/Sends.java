@@ -72,7 +72,7 @@ final class Sends {
         return future;
     }
 
-    /** No response is lost within a process, so the shard need not keep the outcome for a retry. */
+    /** No response is lost within a process, so only a relay, which sends stored messages, repeats a request. */
     private CompletableFuture<SendReceipt> changeJob(Partition partition, OutgoingMessage message, JobRequest job) {
         EmbeddedClient client = node.client();
         var fields = new MessageFields();
@@ -89,7 +89,8 @@ final class Sends {
         Callback<JobOutcome> callback = Callback.of(
                 outcome -> result.complete(OutgoingMessage.jobReceipt(message.id(), partition.topic(), outcome)),
                 rejection -> result.completeExceptionally(ApiExceptions.of(rejection.errorCode(), rejection.detail())));
-        client.messaging().changeJob(client, client.shard(), new ChangeJob(send, job.withoutRequestId()), callback);
+        JobRequest request = message.original() == null ? job.withoutRequestId() : job;
+        client.messaging().changeJob(client, client.shard(), new ChangeJob(send, request), callback);
         return result;
     }
 

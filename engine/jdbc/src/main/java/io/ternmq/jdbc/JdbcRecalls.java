@@ -6,10 +6,12 @@ import io.ternmq.engine.Engine.Scheduler;
 import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.send.DelayedMessages;
 import io.ternmq.jdbc.send.JdbcRecallHandle;
+import io.ternmq.jdbc.send.JobRows;
 import io.ternmq.jdbc.send.SentRows;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.SqlFailures;
+import io.ternmq.jdbc.sql.SqlTransaction;
 import io.ternmq.jdbc.topic.FenceRows;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopic;
@@ -71,9 +73,9 @@ record JdbcRecalls(
                     boolean isVisible = isSendVisible(connection, handle);
                     Row row = probe(connection, handle);
                     if (row == Row.PRESENT) {
-                        // delete the deduplication id first, so that a crash cannot leave the id without its message
-                        forgetId(connection, topic, handle);
-                        return delete(connection, handle) ? Row.PRESENT : Row.ABSENT;
+                        return SqlTransaction.run(connection, open -> cancel(open, topic, handle))
+                                ? Row.PRESENT
+                                : Row.ABSENT;
                     }
                     return isVisible ? row : Row.LOCKED;
                 })
@@ -100,8 +102,7 @@ record JdbcRecalls(
         try {
             boolean isVisible = isSendVisible(connection, handle);
             Awaiting.get(topics.findCached(topic));
-            if (mayExist(handle) && delete(connection, handle)) {
-                forgetId(connection, topic, handle);
+            if (mayExist(handle) && cancel(connection, topic, handle)) {
                 return CompletableFuture.completedFuture(RecallResult.CANCELLED);
             }
             // Under REPEATABLE READ, PostgreSQL hides a row that was committed after the caller's snapshot.
@@ -151,14 +152,20 @@ record JdbcRecalls(
     }
 
     /**
-     * Removes a recalled message's id from the deduplication window, so that the id can be used again. The topic must
-     * be cached.
+     * Deletes a message within a transaction, and removes its id from the deduplication window, so that the id can be
+     * used again. The topic must be cached.
      */
-    private void forgetId(Connection connection, String topic, JdbcRecallHandle handle) throws SQLException {
+    private boolean cancel(Connection connection, String topic, JdbcRecallHandle handle) throws SQLException {
         JdbcTopic cached = topics.cached(topic);
-        if (cached != null && cached.deduplicationMs() > 0) {
+        if (cached == null || cached.deduplicationMs() == 0) {
+            return delete(connection, handle);
+        }
+        JobRows.forgetId(dialect, connection, cached, handle);
+        boolean isDeleted = delete(connection, handle);
+        if (isDeleted) {
             new SentRows(dialect).forgetDelayed(connection, cached.sentId(handle.id()), handle.seq());
         }
+        return isDeleted;
     }
 
     private boolean delete(Connection connection, JdbcRecallHandle handle) throws SQLException {

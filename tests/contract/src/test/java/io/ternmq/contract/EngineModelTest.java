@@ -71,7 +71,7 @@ class EngineModelTest {
         DELIVERY(2, 3, 14, 16),
         LOG(1, 1002),
         DEAD_LETTERS(1, 993_359_994),
-        JOBS(2),
+        JOBS(2, 3),
         /** Deliveries with crashes, transaction checks and handlers that outlast their leases. */
         FAULTS(2, 4, 7, 1002, 187_018_757);
 

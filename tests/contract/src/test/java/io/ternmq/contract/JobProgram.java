@@ -28,13 +28,16 @@ import java.util.stream.Stream;
 
 /**
  * Keyed jobs. Most are due in an hour, so the model knows the exact result of each call. In a race, the results decide
- * which messages are owed. In the end, the topic holds exactly the owed messages.
+ * which messages are owed. In the end, the topic holds exactly the owed messages. With an odd seed, the topic has a
+ * deduplication window, and a message's id is taken while it is pending or owed.
  */
 final class JobProgram extends Program {
     enum Operation {
         REPLACE,
         SKIP,
         CANCEL,
+        SEND_AGAIN,
+        CANCEL_AND_SEND_AGAIN,
         PIPELINE,
         TRANSACTION,
         LONGEST_WAIT,
@@ -54,21 +57,33 @@ final class JobProgram extends Program {
     private final Map<String, String> pending = new HashMap<>();
 
     private final List<String> owed = new ArrayList<>();
+
+    /** The messages that were sent with each key. */
+    private final Map<String, List<Message>> history = new HashMap<>();
+
+    private final Map<String, String> attributes;
     private Target.Instance instance = target.open();
     private int count;
     private int total = 9;
 
     JobProgram(Target target, long seed) {
         super(target, seed);
+        attributes = seed % 2 == 0 ? Map.of() : Map.of("deduplication.window", "1d");
         // The topic begins in some of the shards, and a resize extends it to the others.
-        instance.mq.admin().putTopicWithTotal(topic, 1 + random.nextInt(3), Map.of());
+        instance.mq.admin().putTopicWithTotal(topic, 1 + random.nextInt(3), attributes);
     }
 
     static List<Step> generate(long seed, int count) {
         return generate(
                 new SplittableRandom(~seed),
                 count,
-                List.of(Operation.REPLACE, Operation.REPLACE, Operation.SKIP, Operation.CANCEL),
+                List.of(
+                        Operation.REPLACE,
+                        Operation.REPLACE,
+                        Operation.SKIP,
+                        Operation.CANCEL,
+                        Operation.SEND_AGAIN,
+                        Operation.CANCEL_AND_SEND_AGAIN),
                 EnumSet.allOf(Operation.class));
     }
 
@@ -76,7 +91,8 @@ final class JobProgram extends Program {
     void run(Enum<?> operation) throws SQLException {
         String key = pick(KEYS);
         switch ((Operation) operation) {
-            case REPLACE, SKIP, CANCEL -> change(producer(), (Operation) operation, key, pending, false);
+            case REPLACE, SKIP, CANCEL, SEND_AGAIN -> change(producer(), (Operation) operation, key, pending, false);
+            case CANCEL_AND_SEND_AGAIN -> cancelAndSendAgain(key);
             case PIPELINE -> pipeline(key);
             case TRANSACTION -> transaction(key);
             case LONGEST_WAIT -> endLongestWait(key);
@@ -109,20 +125,36 @@ final class JobProgram extends Program {
 
     /** A message's own key selects another partition than its job key, and so perhaps another shard. */
     private Message next() {
-        Message message = Message.to(topic).body("m" + count++).delay(HOUR);
+        Message message = renewed(Message.to(topic).delay(HOUR));
         return random.nextBoolean() ? message : message.orderingGroup("group" + random.nextInt(9));
+    }
+
+    private Message renewed(Message message) {
+        String name = "m" + count++;
+        return message.id(name).body(name);
+    }
+
+    /** Returns one of the key's last messages, or a new one. */
+    private Message earlier(String key) {
+        List<Message> sent = history.getOrDefault(key, List.of());
+        return sent.isEmpty() ? next().replacing(key) : pick(sent.subList(Math.max(0, sent.size() - 3), sent.size()));
     }
 
     private static JobResult result(SendReceipt receipt) {
         return receipt.jobResult().orElseThrow();
     }
 
-    private static JobResult expected(Message message, Map<String, String> jobs) {
+    private JobResult expected(Message message, Map<String, String> jobs) {
         KeyedJob job = message.job().orElseThrow();
-        if (!job.replaces() && jobs.containsKey(job.key())) {
+        if (job.atMost().isEmpty() || !attributes.isEmpty()) { // otherwise it would fire again, at once
+            history.computeIfAbsent(job.key(), key -> new ArrayList<>()).add(message);
+        }
+        String body = (String) message.body();
+        boolean isDuplicate = !attributes.isEmpty() && (jobs.containsValue(body) || owed.contains(body));
+        if (isDuplicate || (!job.replaces() && jobs.containsKey(job.key()))) {
             return JobResult.SKIPPED;
         }
-        return jobs.put(job.key(), (String) message.body()) == null ? JobResult.ADDED : JobResult.REPLACED;
+        return jobs.put(job.key(), body) == null ? JobResult.ADDED : JobResult.REPLACED;
     }
 
     private void change(
@@ -133,7 +165,11 @@ final class JobProgram extends Program {
             actual = producer.cancel(topic, key);
             expected = jobs.remove(key) == null ? JobResult.NOT_PENDING : JobResult.CANCELLED;
         } else {
-            Message message = operation == Operation.SKIP ? next().unlessPending(key) : next().replacing(key);
+            Message message = switch (operation) {
+                case SKIP -> next().unlessPending(key);
+                case SEND_AGAIN -> earlier(key);
+                default -> next().replacing(key);
+            };
             actual = result(producer.send(message));
             expected = expected(message, jobs);
         }
@@ -144,7 +180,7 @@ final class JobProgram extends Program {
         Producer producer = producer();
         Message template = next().replacing(key);
         List<Message> messages =
-                Stream.generate(() -> template.body("m" + count++)).limit(10).toList();
+                Stream.generate(() -> renewed(template)).limit(10).toList();
         assertThat(messages.stream().map(producer::sendAsync).toList())
                 .map(sent -> result(sent.join()))
                 .isEqualTo(messages.stream()
@@ -152,16 +188,33 @@ final class JobProgram extends Program {
                         .toList());
     }
 
-    private void transaction(String key) throws SQLException {
-        if (!target.hasDatabase()) {
-            return;
+    /** Goes through the outbox, if there is one. */
+    private void cancelAndSendAgain(String key) throws SQLException {
+        history.remove(key);
+        List<Operation> operations = List.of(Operation.REPLACE, Operation.CANCEL, Operation.SEND_AGAIN);
+        if (target.hasDatabase()) {
+            transaction(key, operations, true);
+        } else {
+            operations.forEach(operation -> change(producer(), operation, key, pending, false));
         }
+        awaitPending();
+    }
+
+    private void transaction(String key) throws SQLException {
+        if (target.hasDatabase()) {
+            List<Operation> all = List.of(Operation.REPLACE, Operation.SKIP, Operation.CANCEL, Operation.SEND_AGAIN);
+            List<Operation> operations = Stream.generate(() -> pick(all))
+                    .limit(1 + random.nextInt(4))
+                    .toList();
+            transaction(key, operations, random.nextInt(3) > 0);
+        }
+    }
+
+    private void transaction(String key, List<Operation> operations, boolean commits) throws SQLException {
         boolean isDeferred = target.setup == Target.Setup.OUTBOX;
-        boolean commits = random.nextInt(3) > 0;
         Map<String, String> jobs = commits ? pending : new HashMap<>(pending);
         try (Connection connection = target.connect()) {
-            for (int i = random.nextInt(4); i >= 0; i--) {
-                Operation operation = pick(List.of(Operation.REPLACE, Operation.SKIP, Operation.CANCEL));
+            for (Operation operation : operations) {
                 change(instance.mq.joining(connection), operation, key, jobs, isDeferred);
             }
             if (commits) {
@@ -260,7 +313,7 @@ final class JobProgram extends Program {
             admin.putTopic(topic, 1 + random.nextInt(3));
         } else {
             total += 2;
-            admin.putTopicWithTotal(topic, total, Map.of());
+            admin.putTopicWithTotal(topic, total, attributes);
         }
     }
 

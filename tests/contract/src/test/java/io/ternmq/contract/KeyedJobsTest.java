@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.DelayedQueue;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.JobResult;
 import io.ternmq.Message;
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +52,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class KeyedJobsTest {
     private static final Duration HOUR = Duration.ofHours(1);
+    private static final Map<String, String> WINDOW = Map.of("deduplication.window", "1h");
     private static final AtomicInteger TOPICS = new AtomicInteger();
 
     /** Several shards need a fixed port. */
@@ -176,14 +179,83 @@ class KeyedJobsTest {
     @MethodSource("engines")
     void onlyADeduplicationWindowComparesMessageIds(Setup setup) {
         TernMQ mq = PatientSends.of(queue(setup));
-        mq.admin().putTopic(topic, 1, Map.of("deduplication.window", "1h"));
+        mq.admin().putTopic(topic, 1, WINDOW);
         Message job = later.id("same").replacing("doc");
 
-        assertThat(List.of("1", "2")).map(body -> send(mq, job.body(body))).containsExactly(ADDED, ADDED);
+        assertThat(List.of("1", "2")).map(body -> send(mq, job.body(body))).containsExactly(ADDED, SKIPPED);
         assertThat(pending(mq)).containsExactly("1");
         assertThat(List.of("1", "2"))
                 .map(body -> send(mq, job.toTopic(topic + "plain").body(body)))
                 .containsExactly(ADDED, REPLACED);
+    }
+
+    @ParameterizedTest
+    @MethodSource("engines")
+    void aJobThatEndsWithoutFiringFreesItsId(Setup setup) {
+        TernMQ mq = PatientSends.of(queue(setup));
+        mq.admin().putTopic(topic, 1, WINDOW);
+        DelayedQueue delayed = mq.admin().delayed(topic);
+        Message job = later.id("same").body("same").unlessPending("doc");
+        Runnable cancel = () -> assertThat(mq.cancel(topic, "doc")).isEqualTo(CANCELLED);
+        List<Runnable> endings = List.of(
+                cancel,
+                () -> delayed.cancel(delayed.next(1).get(0)),
+                () -> {
+                    delayed.move(delayed.next(1).get(0), Instant.now().plus(HOUR.multipliedBy(2)));
+                    cancel.run();
+                },
+                () -> {
+                    assertThat(send(mq, later.replacing("doc"))).isEqualTo(REPLACED);
+                    assertThat(send(mq, job)).isEqualTo(SKIPPED);
+                    cancel.run();
+                });
+
+        assertThat(send(mq, job)).isEqualTo(ADDED);
+        for (Runnable ending : endings) {
+            ending.run();
+            assertThat(send(mq, job)).isEqualTo(ADDED);
+            assertThat(pending(mq)).containsExactly("same");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("engines")
+    void aPurgeKeepsPendingJobsAndTheIdsOfFiredOnes(Setup setup) {
+        TernMQ mq = PatientSends.of(queue(setup));
+        mq.admin().putTopic(topic, 1, WINDOW);
+        Message fired = later.id("fired").replacing("doc").atMost(Duration.ofMillis(1));
+        mq.send(fired);
+        Program.eventually(() -> assertThat(mq.admin().messages(topic).browse(MessageSelection.ALL))
+                .hasSize(1));
+        mq.send(later.replacing("doc").body("waits"));
+        mq.admin().purgeTopic(topic);
+
+        assertThat(send(mq, fired)).isEqualTo(SKIPPED);
+        assertThat(pending(mq)).containsExactly("waits");
+        assertThat(mq.cancel(topic, "doc")).isEqualTo(CANCELLED);
+        assertThat(send(mq, fired)).isEqualTo(SKIPPED);
+    }
+
+    @ParameterizedTest
+    @MethodSource("engines")
+    void aRelaysRepeatDoesNotBringBackACancelledJob(Setup setup) {
+        TernMQ mq = PatientSends.of(queue(setup));
+        mq.admin().putTopic(topic, 1, WINDOW);
+        Engine engine = EngineMQ.engineOf(queue(setup));
+        Partition partition = engine.writable(topic).join().get(0);
+        Function<String, JobResult> relay = requestId -> {
+            var request = new JobRequest(JobRequest.Action.REPLACE, "doc", 0, requestId);
+            var original = new OutgoingMessage.Original(1, 0);
+            var job = new OutgoingMessage("same", later.key("doc"), new byte[0], Map.of(), 0, original, request);
+            return engine.send(partition, job).join().jobResult().orElseThrow();
+        };
+
+        assertThat(List.of("same", "duplicate")).map(relay).containsExactly(ADDED, SKIPPED);
+        assertThat(mq.cancel(topic, "doc")).isEqualTo(CANCELLED);
+        assertThat(List.of("same", "duplicate")).map(relay).containsExactly(ADDED, SKIPPED);
+        assertThat(pending(mq)).isEmpty();
+        assertThat(relay.apply("new")).isEqualTo(ADDED);
+        assertThat(pending(mq)).hasSize(1);
     }
 
     @ParameterizedTest

@@ -3,7 +3,6 @@ package io.ternmq.protocol.send;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A change of a topic's pending job with one key, and the rules by which every engine decides it. A job is a delayed
@@ -13,9 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param requestId the same in every attempt, so that a retry gets the first outcome; empty if it is never retried
  */
 public record JobRequest(Action action, String key, long waitMsMax, String requestId) {
-    /** How long an outcome is kept for retries. */
-    public static final long OUTCOME_KEPT_MS = 60_000;
-
     private static final int CHARS_MAX = 255;
 
     /** What happens if a job with the key is pending. */
@@ -24,9 +20,6 @@ public record JobRequest(Action action, String key, long waitMsMax, String reque
         SKIP,
         CANCEL
     }
-
-    /** What identifies the repeats of a request within a topic, and for how long. */
-    public record RetryId(String text, long keptMs) {}
 
     /** @throws RejectedException if a field is invalid */
     public JobRequest {
@@ -102,13 +95,17 @@ public record JobRequest(Action action, String key, long waitMsMax, String reque
     }
 
     /**
-     * Returns null if repeats are not recognized. Only a topic with a deduplication window compares message ids, because
-     * elsewhere an application may give all versions of a job one id.
+     * Only a topic with a deduplication window compares message ids, because elsewhere an application may give all
+     * versions of a job one id. A duplicate is {@link JobOutcome#SKIPPED}, and only a stored job takes its id.
      *
      * @param windowMs the topic's deduplication window, or 0
      */
-    public @Nullable RetryId retryId(String messageId, long windowMs) {
-        String id = windowMs > 0 && !isCancel() ? messageId : requestId;
-        return id.isEmpty() ? null : new RetryId(action + "\n" + key + "\n" + id, Math.max(OUTCOME_KEPT_MS, windowMs));
+    public SendIdentity identity(String messageId, long windowMs) {
+        return identity(action, key, isCancel() ? "" : messageId, requestId, windowMs);
+    }
+
+    /** For a key from a stored message, which need not be valid. */
+    public static SendIdentity identity(Action action, String key, String messageId, String requestId, long windowMs) {
+        return SendIdentity.of(action + "\n" + key, messageId, requestId, windowMs);
     }
 }

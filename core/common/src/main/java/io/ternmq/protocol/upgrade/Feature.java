@@ -74,7 +74,10 @@ public enum Feature {
     /** A group can share its consumers among the values of a header. */
     FAIR_KEYS(FeatureLevel.V0_4),
     /** An alert rule can watch the list of problems. */
-    HEALTH_RULES(FeatureLevel.V0_4);
+    HEALTH_RULES(FeatureLevel.V0_4),
+
+    /** A keyed job that is cancelled or replaced takes its id out of the deduplication window. */
+    REUSABLE_JOB_IDS(FeatureLevel.V0_5);
 
     private final FeatureLevel firstLevel;
 

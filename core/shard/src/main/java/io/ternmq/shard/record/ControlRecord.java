@@ -76,9 +76,11 @@ public sealed interface ControlRecord
             case TransactionBegun.KIND -> TransactionBegun.decode(in);
             case TransactionExtended.KIND -> TransactionExtended.decode(in);
             case TransactionEnded.KIND -> TransactionEnded.decode(in);
-            case JobPlaced.KIND -> JobPlaced.decode(in);
+            case JobPlaced.KIND -> JobPlaced.decode(in, false);
+            case JobPlaced.KIND_WITH_MESSAGE_ID -> JobPlaced.decode(in, true);
             case JobEnded.KIND -> JobEnded.decode(in);
             case JobDecided.KIND -> JobDecided.decode(in);
+            case JobIdForgotten.KIND -> JobIdForgotten.decode(in);
             case FirstSendNoted.KIND -> FirstSendNoted.decode(in);
             case FirstSendForgotten.KIND -> FirstSendForgotten.decode(in);
             default ->

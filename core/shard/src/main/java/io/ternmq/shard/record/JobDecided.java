@@ -5,7 +5,7 @@ import io.ternmq.protocol.send.JobOutcome;
 /**
  * Keeps the outcome of a request until the given time, so that a retry gets it too, also from another leader.
  *
- * @param id the hash of the request's retry id
+ * @param id the hash of the request, or of the id of the message that it has stored ({@code SendIdentity})
  */
 public record JobDecided(String topic, MessageId id, JobOutcome outcome, long untilMs) implements JobRecord {
     static final int KIND = 50;

@@ -4,6 +4,7 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.send.JobOutcome;
 import io.ternmq.shard.record.JobDecided;
+import io.ternmq.shard.record.JobIdForgotten;
 import io.ternmq.shard.record.JobPlaced;
 import io.ternmq.shard.record.JobRecord;
 import io.ternmq.shard.record.MessageId;
@@ -23,13 +24,16 @@ import org.jspecify.annotations.Nullable;
  * only.
  */
 public final class JobTable {
-    /** The heap size of an entry: its record, its hash, and its node and share of a hash table. */
-    public static final int ENTRY_BYTES = 144;
+    /** The heap size of an entry: its record, up to two hashes, and its node and share of a hash table. */
+    public static final int ENTRY_BYTES = 160;
 
     static final int SLICE_COUNT = StateBuckets.COUNT;
 
     /** The heap size of an empty {@link Part} with a long topic name. */
     private static final int PART_BYTES = 512;
+
+    /** Precedes a job with a message id in a checkpoint. The other entries begin with the byte 0 or 1. */
+    private static final int WITH_MESSAGE_ID = -1;
 
     private final List<Map<String, Part>> slices = StateBuckets.maps();
     private final long[] stamps = new long[SLICE_COUNT];
@@ -66,7 +70,7 @@ public final class JobTable {
         return job != null && job.slot() == slot && job.offset() == offset ? job : null;
     }
 
-    /** Returns the outcome of an earlier attempt of a request, or null. */
+    /** Returns the outcome that is kept under the hash of a request or of a message id, or null. */
     public @Nullable JobOutcome outcome(String topic, MessageId request, long nowMs) {
         Part part = slices.get(sliceOf(request)).get(topic);
         JobDecided decided = part == null ? null : part.outcomes.get(request);
@@ -114,10 +118,15 @@ public final class JobTable {
         if (record instanceof JobDecided decided) {
             part.outcomes.remove(id); // a reused id moves to the end
             part.outcomes.put(id, new JobDecided(part.topic, id, decided.outcome(), decided.untilMs()));
+        } else if (record instanceof JobIdForgotten) {
+            part.outcomes.remove(id);
         } else {
             part.jobs.remove(id);
             if (record instanceof JobPlaced job) {
-                part.jobs.put(id, new JobPlaced(part.topic, id, job.slot(), job.offset(), job.dueMs(), job.sinceMs()));
+                part.jobs.put(
+                        id,
+                        new JobPlaced(
+                                part.topic, id, job.slot(), job.offset(), job.dueMs(), job.sinceMs(), job.messageId()));
             }
         }
         recount(slice, part, sizeBefore);
@@ -149,7 +158,10 @@ public final class JobTable {
 
     void write(int slice, RecordOutput out) {
         for (Part part : slices.get(slice).values()) {
-            part.jobs.values().forEach(job -> job.encode(out.bool(true)));
+            part.jobs
+                    .values()
+                    .forEach(job ->
+                            job.encode(job.messageId() == null ? out.bool(true) : out.intValue(WITH_MESSAGE_ID)));
             part.outcomes.values().forEach(decided -> decided.encode(out.bool(false)));
         }
     }
@@ -157,7 +169,8 @@ public final class JobTable {
     void restore(int slice, RecordInput in, long stamp) {
         stamps[slice] = stamp;
         while (!in.isAtEnd()) {
-            apply(in.bool() ? JobPlaced.decode(in) : JobDecided.decode(in), stamp);
+            boolean hasMessageId = in.trySkip(WITH_MESSAGE_ID);
+            apply(hasMessageId || in.bool() ? JobPlaced.decode(in, hasMessageId) : JobDecided.decode(in), stamp);
         }
     }
 

@@ -10,6 +10,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.JobOutcome;
 import io.ternmq.protocol.send.JobRequest;
+import io.ternmq.protocol.send.SendIdentity;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
@@ -21,6 +22,7 @@ import io.ternmq.shard.command.OutcomeCommand;
 import io.ternmq.shard.copy.MessageCopier;
 import io.ternmq.shard.record.JobDecided;
 import io.ternmq.shard.record.JobEnded;
+import io.ternmq.shard.record.JobIdForgotten;
 import io.ternmq.shard.record.JobPlaced;
 import io.ternmq.shard.record.MessageId;
 import io.ternmq.shard.record.TimerCancelled;
@@ -35,13 +37,15 @@ import org.jspecify.annotations.Nullable;
 public final class JobRule implements AppendRule {
     private static final int ENTRIES_MAX = LimitKind.followHeap(1_024, 10_000, Integer.MAX_VALUE);
 
-    /** A request adds at most a job and an outcome. */
-    private static final int ADDED_MAX = 2;
+    /** A request adds at most a job, its outcome and its message id. */
+    private static final int ADDED_MAX = 3;
 
     private final String topic;
     private final JobRequest request;
     private final MessageId key;
-    private final JobRequest.@Nullable RetryId retryId;
+    private final @Nullable MessageId requestId;
+    private final @Nullable MessageId messageId;
+    private final long keptMs;
     private @Nullable JobPlaced pending;
     private JobOutcome outcome = JobOutcome.NOT_PENDING;
     private boolean isRetry;
@@ -51,7 +55,22 @@ public final class JobRule implements AppendRule {
         this.topic = topic.name();
         this.request = request;
         this.key = MessageId.of(this.topic, request.key());
-        this.retryId = request.retryId(messageId, topic.deduplicationMs());
+        SendIdentity identity = request.identity(messageId, topic.deduplicationMs());
+        this.requestId = hash(this.topic, identity.request());
+        this.messageId = hash(this.topic, identity.message());
+        this.keptMs = identity.keptMs();
+    }
+
+    private static @Nullable MessageId hash(String topic, @Nullable String name) {
+        return name == null ? null : MessageId.of(topic, name);
+    }
+
+    /** Lets the application reuse the message id of a job that will never fire. */
+    static void forgetId(JobPlaced job, Decision decision) {
+        MessageId id = job.messageId();
+        if (id != null) {
+            decision.append(new JobIdForgotten(job.topic(), id));
+        }
     }
 
     /** Returns the command for a cancellation. It has no message, and may use the disk's reserve. */
@@ -83,13 +102,19 @@ public final class JobRule implements AppendRule {
     public boolean admits(Command command, Decision decision) {
         decision.featureLevel().require(Feature.KEYED_JOBS, "a keyed job");
         JobTable jobs = decision.state().jobs();
-        JobOutcome first =
-                retryId == null ? null : jobs.outcome(topic, MessageId.of(topic, retryId.text()), decision.nowMs());
+        JobOutcome first = requestId == null ? null : jobs.outcome(topic, requestId, decision.nowMs());
+        boolean isDuplicate = messageId != null && jobs.outcome(topic, messageId, decision.nowMs()) != null;
         JobPlaced job = jobs.job(topic, key);
         pending = job != null && isPending(job, decision) ? job : null;
         isRetry = first != null;
-        outcome = first != null ? first : request.outcome(pending != null);
-        boolean grows = outcome == JobOutcome.ADDED || (retryId != null && outcome != JobOutcome.CANCELLED);
+        if (first != null) {
+            outcome = first;
+        } else {
+            outcome = isDuplicate ? JobOutcome.SKIPPED : request.outcome(pending != null);
+        }
+        boolean grows = outcome == JobOutcome.ADDED
+                || (requestId != null && outcome != JobOutcome.CANCELLED)
+                || (messageId != null && outcome.storesMessage());
         if (grows && !isRetry) {
             requireRoom(jobs, decision);
         }
@@ -133,7 +158,13 @@ public final class JobRule implements AppendRule {
             EncodedMessage stored = timer.equals(wanted) ? message : withDueTime(record, timer.dueMs());
             new PlaceTimer(timer).append(stored, queueNo, decision);
             decision.append(new JobPlaced(
-                    topic, key, PlaceTimer.slot(decision, timer), stored.queueOffset(), timer.dueMs(), sinceMs));
+                    topic,
+                    key,
+                    PlaceTimer.slot(decision, timer),
+                    stored.queueOffset(),
+                    timer.dueMs(),
+                    sinceMs,
+                    decision.featureLevel().has(Feature.REUSABLE_JOB_IDS) ? messageId : null));
         }
         appended(message, decision);
     }
@@ -152,13 +183,16 @@ public final class JobRule implements AppendRule {
     private void appendOutcome(Decision decision) {
         if (pending != null && outcome.removesPending()) {
             decision.append(new TimerCancelled(pending.slot(), pending.offset(), topic));
+            forgetId(pending, decision);
         }
         if (outcome == JobOutcome.CANCELLED) {
             decision.append(new JobEnded(topic, key));
         }
-        if (retryId != null) {
-            decision.append(new JobDecided(
-                    topic, MessageId.of(topic, retryId.text()), outcome, decision.nowMs() + retryId.keptMs()));
+        if (requestId != null) {
+            decision.append(new JobDecided(topic, requestId, outcome, decision.nowMs() + keptMs));
+        }
+        if (messageId != null && outcome.storesMessage()) {
+            decision.append(new JobDecided(topic, messageId, outcome, decision.nowMs() + keptMs));
         }
     }
 

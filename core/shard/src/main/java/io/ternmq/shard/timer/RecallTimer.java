@@ -7,6 +7,7 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.OutcomeCommand;
 import io.ternmq.shard.record.FirstSendForgotten;
+import io.ternmq.shard.record.JobPlaced;
 import io.ternmq.shard.record.MessageId;
 import io.ternmq.shard.record.TimerCancelled;
 
@@ -44,7 +45,10 @@ public final class RecallTimer extends OutcomeCommand<Integer> {
             removeDeduplicationEntry(decision);
             hasCancelled = true;
         }
-        search.jobs().forEach(job -> decision.append(job.ended()));
+        for (JobPlaced job : search.jobs()) {
+            decision.append(job.ended());
+            JobRule.forgetId(job, decision);
+        }
         if (!search.isComplete() || (!hasCancelled && searchAgain(decision))) {
             decision.continueLater(this);
         }

@@ -58,6 +58,9 @@ class ControlRecordTest {
                 new TimersMoved(4_607, 3, 1L << 40),
                 new TimerHandMoved(1_700_000_000L),
                 new TimerCancelled(17, 3, "orders"),
+                new JobPlaced("orders", new MessageId(1, 2), 17, 3, 9, 5, null),
+                new JobPlaced("orders", new MessageId(1, 2), 17, 3, 9, 5, new MessageId(3, 4)),
+                new JobIdForgotten("orders", new MessageId(3, 4)),
                 new FirstSendNoted("orders", new DeduplicationEntry(new MessageId(1L << 60, -7), 3, 9, 1L << 40, 5, 6)),
                 new FirstSendForgotten("orders", new MessageId(1, 2)));
     }

@@ -8,11 +8,13 @@ import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.send.JobOutcome;
 import io.ternmq.protocol.send.JobRequest;
+import io.ternmq.protocol.send.SendIdentity;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keyed jobs of a database. A job is a row of {@code tern_waiting}. Its key is a row of {@code tern_sent} that
@@ -61,9 +63,16 @@ public record JobRows(Dialect dialect, WaitingMessages waiting) {
         long nowMs = dialect.number(connection, "SELECT $now").orElseThrow();
         boolean isPending = row.untilMs > nowMs && lockDueTime(connection, row) > nowMs;
         JobOutcome outcome = change.request.outcome(isPending);
-        Optional<JobOutcome> first = recordOutcome(connection, change, outcome);
+        SendIdentity identity = change.request.identity(change.message.id(), change.topic.deduplicationMs());
+        SentId requestId = hash(change.topic, identity.request(), identity.keptMs());
+        SentId messageId = hash(change.topic, identity.message(), identity.keptMs());
+        Optional<JobOutcome> first = record(connection, requestId, outcome);
         if (first.isPresent()) {
             return new Result(first.get(), Long.MAX_VALUE);
+        }
+        if (outcome.storesMessage() && record(connection, messageId, outcome).isPresent()) {
+            set(connection, requestId, "no", JobOutcome.SKIPPED.code());
+            return new Result(JobOutcome.SKIPPED, Long.MAX_VALUE);
         }
         long dueMs = Long.MAX_VALUE;
         if (outcome.storesMessage()) {
@@ -72,20 +81,25 @@ public record JobRows(Dialect dialect, WaitingMessages waiting) {
             long seq = waiting.insertDelayed(connection, change.part, dueMs, change.message, change.route);
             String update = "UPDATE tern_sent SET pos = ?, until = ?, handle = ?" + BY_ID;
             dialect.update(connection, update, seq, dueMs, sinceMs + " " + change.message.id(), key.high(), key.low());
+            set(connection, messageId, "pos", seq);
         } else if (outcome == JobOutcome.CANCELLED) {
             dialect.update(connection, "UPDATE tern_sent SET until = 0" + BY_ID, key.high(), key.low());
         }
         if (outcome.removesPending()) {
             dialect.update(connection, "DELETE FROM tern_waiting WHERE seq = ?", row.seq);
+            forgetId(dialect, connection, change.topic, change.request.key(), row.messageId(), row.seq);
         }
         return new Result(outcome, dueMs);
     }
 
     /** An upsert locks exactly one row, whether it existed or not. Reading a missing one would lock a gap in InnoDB. */
+    private static String upsert(Dialect dialect, String assignment) {
+        return "INSERT INTO tern_sent (high, low, until, no, pos, handle) VALUES (?, ?, 0, -1, 0, '') ON "
+                + (dialect.isMySql() ? "DUPLICATE KEY UPDATE " : "CONFLICT (high, low) DO UPDATE SET ") + assignment;
+    }
+
     private KeyRow lockKey(Connection connection, SentId key) throws SQLException {
-        String upsert = "INSERT INTO tern_sent (high, low, until, no, pos, handle) VALUES (?, ?, 0, -1, 0, '') ON "
-                + (dialect.isMySql() ? "DUPLICATE KEY UPDATE" : "CONFLICT (high, low) DO UPDATE SET") + " no = -1";
-        dialect.update(connection, upsert, key.high(), key.low());
+        dialect.update(connection, upsert(dialect, "no = -1"), key.high(), key.low());
         String select = "SELECT pos, until, handle FROM tern_sent" + BY_ID + " FOR UPDATE";
         return dialect.first(
                         connection,
@@ -105,17 +119,56 @@ public record JobRows(Dialect dialect, WaitingMessages waiting) {
         return dialect.number(connection, select, key.seq, key.messageId()).orElse(0L);
     }
 
-    /** Keeps the outcome for retries. If this request is a retry, returns the first attempt's outcome instead. */
-    private Optional<JobOutcome> recordOutcome(Connection connection, Change change, JobOutcome outcome)
+    private static @Nullable SentId hash(JdbcTopic topic, @Nullable String name, long keptMs) {
+        return name == null ? null : SentId.of(topic.id(), name, keptMs);
+    }
+
+    /** Keeps the outcome under a request or a message id. If that has an outcome already, returns it instead. */
+    private Optional<JobOutcome> record(Connection connection, @Nullable SentId id, JobOutcome outcome)
             throws SQLException {
-        JobRequest.RetryId retry = change.request.retryId(change.message.id(), change.topic.deduplicationMs());
-        if (retry == null) {
-            return Optional.empty();
+        return id == null
+                ? Optional.empty()
+                : new SentRows(dialect)
+                        .add(connection, id, outcome.code(), -1)
+                        .map(first -> JobOutcome.ofCode(first.no()));
+    }
+
+    private void set(Connection connection, @Nullable SentId id, String column, long value) throws SQLException {
+        if (id != null) {
+            dialect.update(connection, "UPDATE tern_sent SET " + column + " = ?" + BY_ID, value, id.high(), id.low());
         }
-        SentId id = SentId.of(change.topic.id(), retry.text(), retry.keptMs());
-        return new SentRows(dialect)
-                .add(connection, id, outcome.code(), -1)
-                .map(first -> JobOutcome.ofCode(first.no()));
+    }
+
+    /**
+     * If a delayed message is a keyed job, locks it and lets the application reuse its id. Call before deleting it, in
+     * the same transaction.
+     */
+    public static void forgetId(Dialect dialect, Connection connection, JdbcTopic topic, JdbcRecallHandle handle)
+            throws SQLException {
+        String select = "SELECT props FROM tern_waiting WHERE seq = ? AND id = ? AND half IS NULL FOR UPDATE";
+        for (String props : dialect.query(connection, select, row -> row.getString(1), handle.seq(), handle.id())) {
+            String key = PropertiesJson.read(props).get(PropertyNames.JOB_KEY);
+            if (key != null) {
+                forgetId(dialect, connection, topic, key, handle.id(), handle.seq());
+            }
+        }
+    }
+
+    /**
+     * Expires the id that points to this job, whichever action has stored it. An id that version 0.4 has stored points
+     * nowhere, and stays, because it also stands for its request.
+     */
+    private static void forgetId(
+            Dialect dialect, Connection connection, JdbcTopic topic, String key, String messageId, long seq)
+            throws SQLException {
+        String expire = upsert(dialect, "until = CASE WHEN tern_sent.pos = ? THEN 0 ELSE tern_sent.until END");
+        for (JobRequest.Action action : List.of(JobRequest.Action.REPLACE, JobRequest.Action.SKIP)) {
+            SendIdentity identity = JobRequest.identity(action, key, messageId, "", topic.deduplicationMs());
+            SentId id = hash(topic, identity.message(), 0);
+            if (id != null) {
+                dialect.update(connection, expire, id.high(), id.low(), seq);
+            }
+        }
     }
 
     /** If a delayed message is a keyed job, keeps its key at least until this time. Call before postponing it. */

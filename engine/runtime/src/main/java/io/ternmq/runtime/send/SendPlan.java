@@ -3,7 +3,7 @@ package io.ternmq.runtime.send;
 import io.ternmq.QueueSelector;
 import io.ternmq.QueueSelectors;
 import io.ternmq.SendInterceptor;
-import io.ternmq.protocol.send.JobRequest;
+import io.ternmq.protocol.send.SendIdentity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,7 @@ public record SendPlan(
 
     /** A keyed job follows its key, and is retried only while the engine is sure to remember the first outcome. */
     SendPlan forJob() {
-        Duration longest = Duration.ofMillis(JobRequest.OUTCOME_KEPT_MS / 2);
+        Duration longest = Duration.ofMillis(SendIdentity.KEPT_MS_MIN / 2);
         return new SendPlan(
                 timeout.compareTo(longest) < 0 ? timeout : longest,
                 attempts,

@@ -36,7 +36,8 @@ final class KeyedJobResource {
             "The longest wait, counted from the send that found no job pending.");
     private static final Parameter<String> REQUEST_ID = Parameter.text(
             "request-id",
-            "A retry with the same request id within a minute changes nothing, and gets the first result.");
+            "A retry with the same request id changes nothing, and gets the first result, within a minute or the"
+                    + " topic's deduplication window.");
 
     private final HttpMessaging messaging;
     private final ShardNames shards;
