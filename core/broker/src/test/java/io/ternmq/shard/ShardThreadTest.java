@@ -17,10 +17,11 @@ import io.ternmq.shard.command.AppendCommand;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.EncodedMessage;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.delay.DelayLevels;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,8 +54,8 @@ class ShardThreadTest {
             int queueNo = systemQueue(shard);
             List<CompletableFuture<List<Long>>> senders = new ArrayList<>();
             for (int i = 0; i < THREADS; i++) {
-                boolean lendsItsThread = i % 2 == 0;
-                senders.add(CompletableFuture.supplyAsync(() -> send(shard, queueNo, lendsItsThread)));
+                boolean wakesLater = i % 2 == 0;
+                senders.add(CompletableFuture.supplyAsync(() -> send(shard, queueNo, wakesLater)));
             }
             for (CompletableFuture<List<Long>> sender : senders) {
                 offsets.addAll(sender.get(60, TimeUnit.SECONDS));
@@ -76,7 +77,7 @@ class ShardThreadTest {
         int queueNo = systemQueue(shard);
         shard.close();
         assertThat(shard.submit(new Send(queueNo, message()))).isFalse();
-        shard.work();
+        shard.wake();
     }
 
     /** Who is interrupted while he reads a file closes it, for the shard as well. */
@@ -150,16 +151,30 @@ class ShardThreadTest {
 
     @ParameterizedTest
     @EnumSource
-    void idleShardRunsOnTheSubmittingThread(Flush flush) throws Exception {
+    void idleShardLeavesNoWorkToTheSubmittingThread(Flush flush) throws Exception {
         try (Shard shard = open(flush)) {
-            int queueNo = systemQueue(shard);
-            await().atMost(Duration.ofSeconds(25)).pollDelay(Duration.ZERO).until(() -> {
-                Send send = new Send(queueNo, message());
+            for (int i = 0; i < 100; i++) {
+                Send send = new Send(systemQueue(shard), message());
                 assertThat(shard.enqueue(send)).isTrue();
-                shard.work();
-                send.offset();
-                return send.answeredBy == Thread.currentThread();
-            });
+                shard.wake();
+                assertThat(send.offset()).isEqualTo(i);
+                assertThat(send.answeredBy).isNotSameAs(Thread.currentThread());
+            }
+        }
+    }
+
+    /** The reads of fair groups, timers and retries all happen before the commit, like this command. */
+    @Test
+    void workBeforeTheCommitCountsAsInProgress() throws Exception {
+        try (Shard shard = open(Flush.SYNC)) {
+            var seen = new CompletableFuture<Long>();
+            assertThat(shard.submit(StateCommand.read(
+                            Outcome.ignored(),
+                            decision -> seen.complete(shard.stats().iterationInProgress()))))
+                    .isTrue();
+
+            assertThat(seen.get(1, TimeUnit.MINUTES)).isPositive();
+            await().until(() -> shard.stats().iterationInProgress() == 0);
         }
     }
 
@@ -212,15 +227,15 @@ class ShardThreadTest {
         return topic.queueNo(DelayLevels.queueId(1));
     }
 
-    private static List<Long> send(Shard shard, int queueNo, boolean lendsItsThread) {
+    private static List<Long> send(Shard shard, int queueNo, boolean wakesLater) {
         List<Send> sends = new ArrayList<>();
         for (int i = 0; i < PER_THREAD; i++) {
             Send send = new Send(queueNo, message());
-            while (!(lendsItsThread ? shard.enqueue(send) : shard.submit(send))) {
+            while (!(wakesLater ? shard.enqueue(send) : shard.submit(send))) {
                 Thread.onSpinWait();
             }
-            if (lendsItsThread) {
-                shard.work();
+            if (wakesLater) {
+                shard.wake();
             }
             sends.add(send);
         }

@@ -8,7 +8,7 @@ import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shard's command queue, bounded by count and by bytes. Any thread may offer; only the holder of the writer lock
+ * The shard's command queue, bounded by count and by bytes. Any thread may offer; only the shard thread
  * polls. The shard thread sleeps while the queue is empty.
  */
 final class Mailbox {
@@ -36,10 +36,7 @@ final class Mailbox {
         return true;
     }
 
-    /**
-     * Returns whether a command is queued while the shard thread sleeps. The submitter must then wake the thread or do
-     * the work itself.
-     */
+    /** Returns whether a command is queued while the shard thread sleeps. */
     boolean isUnattended() {
         // the offer must be visible before we read sleeper; sleep() rechecks the queue after setting it
         VarHandle.fullFence();

@@ -51,45 +51,25 @@ import org.jspecify.annotations.Nullable;
  * A shard: one commit log, its state and a single writer. Any thread may submit commands, which complete once their
  * records are committed. Reads go directly to the log and see only committed data.
  *
- * <p>The writer is the thread that holds the writer lock. Under load that is the shard's own thread. While the shard's
- * own thread sleeps, {@link #work} lets the submitting event loop run an iteration inline, because two context
- * switches cost more than the iteration.
- *
- * <p>Timed tasks and fsync are slow, so they are left to the shard's own thread. The exception is the fsync of a
- * single command on a fast disk. In comments, "shard thread" means the holder of the writer lock.
+ * <p>The writer is the shard's own thread. A submitter never does its work, because any iteration may wait for the
+ * disk.
  */
 public final class Shard implements AutoCloseable {
-    /**
-     * The maximum number of inline iterations: one for the queued commands, one for the waiters that they wake, and one
-     * to confirm that nothing is left.
-     */
-    private static final int INLINE_ITERATIONS = 3;
-    /**
-     * The maximum number of commands that an event loop executes inline if they need an fsync. With more commands
-     * queued, the event loop should keep reading requests instead of blocking on the fsync.
-     */
-    private static final int INLINE_FSYNC_COMMANDS_MAX = 1;
-    /** A replicated shard executes no commands inline, because an event loop must never block on replication. */
-    private static final int NO_COMMANDS = 0;
-
     private final CommitLog log;
     private final ShardLoop loop;
     private final Mailbox mailbox;
     private final Catalog catalog;
     private final Thread thread;
     private final MemoryAccount memory;
-    private final int inlineCommandsMax;
-    private final ReentrantLock writerLock = new ReentrantLock();
+
+    /** Held for the last iteration, and afterwards by any thread that rejects what is left in the mailbox. */
+    private final ReentrantLock finishLock = new ReentrantLock();
+
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicBoolean closeBegun = new AtomicBoolean();
     private volatile boolean closing;
     private volatile boolean finished;
-    /** When the shard's thread will next wake up, in shard time. */
-    private volatile long wakeUpMs = Long.MAX_VALUE;
-
-    private Shard(ShardSettings settings, ShardLog opened, ShardLoop loop, Mailbox mailbox, Catalog catalog) {
-        int quickCommandsMax = settings.flush() == Flush.ASYNC ? settings.mailboxCountMax() : INLINE_FSYNC_COMMANDS_MAX;
-        this.inlineCommandsMax = opened.isReplicated() ? NO_COMMANDS : quickCommandsMax;
+    private Shard(ShardLog opened, ShardLoop loop, Mailbox mailbox, Catalog catalog) {
         this.log = opened.log();
         this.loop = loop;
         this.memory = opened.memory();
@@ -129,7 +109,7 @@ public final class Shard implements AutoCloseable {
         BatchCommitter committer = opened.committer(settings.flush() == Flush.SYNC);
         ShardLoop loop = new ShardLoop(settings, opened, committer, mailbox, catalog, clock, nanoClock, listener);
         loop.begin();
-        return new Shard(settings, opened, loop, mailbox, catalog);
+        return new Shard(opened, loop, mailbox, catalog);
     }
 
     /**
@@ -212,7 +192,7 @@ public final class Shard implements AutoCloseable {
     }
 
     /**
-     * Like {@link #submit}, but does not wake the shard, so the caller must call {@link #work} soon. Use it to submit
+     * Like {@link #submit}, but does not wake the shard, so the caller must call {@link #wake} soon. Use it to submit
      * several commands at once. Thread-safe.
      *
      * @return false if the mailbox is full
@@ -231,46 +211,19 @@ public final class Shard implements AutoCloseable {
         return true;
     }
 
-    /**
-     * Processes the enqueued commands. They run inline on the calling thread, unless the shard's own thread is awake or
-     * the work is too slow to run inline. Call only from a broker thread that is never interrupted, and never from a
-     * command's callback.
-     */
-    public void work() {
-        if (!mailbox.isUnattended()) {
-            return;
-        }
-        if (mailbox.count() > inlineCommandsMax || !writerLock.tryLock()) {
-            mailbox.wake();
-            return;
-        }
-        boolean more;
-        try {
-            more = !closing && workInline();
-        } finally {
-            writerLock.unlock();
-        }
-        if (more || mailbox.isUnattended()) {
+    /** Makes the shard's thread process the enqueued commands. Thread-safe. */
+    public void wake() {
+        if (mailbox.isUnattended()) {
             mailbox.wake();
         }
     }
 
     /**
-     * Returns whether the calling thread holds the writer lock, as in a command's callback. Such a thread must not
-     * block on the shard.
+     * Returns whether the calling thread is the writer, as in a command's callback. Such a thread must not block on the
+     * shard.
      */
-    public boolean holdsWriterLock() {
-        return writerLock.isHeldByCurrentThread();
-    }
-
-    /** Returns whether the shard's thread must be woken to continue. */
-    private boolean workInline() {
-        for (int round = 0; round < INLINE_ITERATIONS && loop.isQuick(); round++) {
-            if (loop.doInlineWork() == 0) {
-                return loop.nextMs() < wakeUpMs;
-            }
-        }
-        return true;
+    public boolean isWriterThread() {
+        return Thread.currentThread() == thread || finishLock.isHeldByCurrentThread();
     }
 
     /** Returns the committed topics, groups and settings. Thread-safe. */
@@ -498,9 +451,8 @@ public final class Shard implements AutoCloseable {
     private void run() {
         try {
             while (!closing) {
-                long idleNanos = runIteration();
-                if (idleNanos > 0) {
-                    mailbox.sleep(idleNanos);
+                if (loop.doWork() == 0) {
+                    mailbox.sleep(loop.idleNanos());
                 }
             }
             finish();
@@ -509,26 +461,12 @@ public final class Shard implements AutoCloseable {
         }
     }
 
-    /** Runs one iteration and returns the maximum nanoseconds to sleep; 0 if more work may be pending. */
-    private long runIteration() {
-        writerLock.lock();
-        try {
-            if (loop.doWork() > 0) {
-                return 0;
-            }
-            wakeUpMs = loop.nextMs();
-            return loop.idleNanos();
-        } finally {
-            writerLock.unlock();
-        }
-    }
-
     private void finish() {
-        writerLock.lock();
+        finishLock.lock();
         try {
             loop.finish();
         } finally {
-            writerLock.unlock();
+            finishLock.unlock();
         }
         finished = true;
         rejectRemaining();
@@ -536,11 +474,11 @@ public final class Shard implements AutoCloseable {
 
     /** Rejects commands that missed the last iteration. Called by the closing thread or by the submitter. */
     private void rejectRemaining() {
-        writerLock.lock();
+        finishLock.lock();
         try {
             loop.rejectRemaining();
         } finally {
-            writerLock.unlock();
+            finishLock.unlock();
         }
     }
 }

@@ -64,7 +64,7 @@ final class ShardLoop {
      */
     private static final long REPLICATED_BATCH_BYTES_MAX = 1_536 * 1024;
 
-    /** The longest fsync that an event loop may block on; SSDs take a fraction of it. */
+    /** The longest fsync for which group commit yields instead of sleeping; SSDs take a fraction of it. */
     private static final long FAST_FSYNC_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /**
@@ -127,8 +127,8 @@ final class ShardLoop {
     /** Number of queued commands that are known to have arrived in time for this batch's timestamp. */
     private int timelyCount;
 
-    private long batchCount;
-    private volatile long batchInProgress;
+    private long iterationCount;
+    private volatile long iterationInProgress;
     private volatile @Nullable String stoppedReason;
 
     ShardLoop(
@@ -275,23 +275,17 @@ final class ShardLoop {
      * @return the amount of work done; if 0, the caller may sleep for {@link #idleNanos}
      */
     int doWork() {
-        return doWork(true);
-    }
-
-    /** Like {@link #doWork}, but never waits for group commit. For event loops. */
-    int doInlineWork() {
-        return doWork(false);
-    }
-
-    private int doWork(boolean mayWait) {
         if (stoppedReason != null) {
             return rejectAll(ErrorCode.STOPPED, stoppedReason);
         }
+        iterationInProgress = ++iterationCount;
         try {
-            return unwritten ? workOnFullDisk() : iterate(mayWait);
+            return unwritten ? workOnFullDisk() : iterate();
         } catch (Throwable e) { // top-level handler: after any failure, nothing more may be written
             stop(e);
             return 1;
+        } finally {
+            iterationInProgress = 0;
         }
     }
 
@@ -300,16 +294,8 @@ final class ShardLoop {
         return TimeUnit.MILLISECONDS.toNanos(Math.max(1, nextMs() - nowMs));
     }
 
-    /**
-     * Returns whether an iteration is likely to take only microseconds: no timed task is due and the last fsync was
-     * fast.
-     */
-    boolean isQuick() {
-        return groupCommit.lastNanos() <= FAST_FSYNC_NANOS && nextMs() > clock.timeMs();
-    }
-
     /** Returns when the next timed task is due, in epoch milliseconds. */
-    long nextMs() {
+    private long nextMs() {
         if (unwritten) {
             return retryWriteMs;
         }
@@ -457,11 +443,11 @@ final class ShardLoop {
                 log.corruptionCount(),
                 waiters.count(),
                 mailbox.count(),
-                batchInProgress,
+                iterationInProgress,
                 stoppedReason);
     }
 
-    private int iterate(boolean mayWait) {
+    private int iterate() {
         timelyCount = mailbox.count();
         nowMs = clock.advance();
         clockRecorder.observe(nowMs);
@@ -470,7 +456,7 @@ final class ShardLoop {
         writers = 0;
         if (retentionTask.needsWholeRound()) {
             retentionTask.reclaim(nowMs, batch::add);
-            commitRound();
+            commit();
             return 1 + housekeeping.work(nowMs);
         }
         memory.releaseExpired(nowMs);
@@ -480,7 +466,7 @@ final class ShardLoop {
             done += leases.serve(nowMs, executor);
         }
         done += pollCommands();
-        if (mayWait && syncFlush) {
+        if (syncFlush) {
             done += awaitGroupCommit();
         }
         if (!isReadOnly()) {
@@ -492,15 +478,9 @@ final class ShardLoop {
         done += waiters.expire(nowMs);
         memory.update();
         if (done > 0) {
-            commitRound();
+            commit();
         }
         return done + housekeeping.work(nowMs);
-    }
-
-    private void commitRound() {
-        batchInProgress = ++batchCount;
-        commit();
-        batchInProgress = 0;
     }
 
     /**

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param logBytes the size of the log, without the ranges that were freed
  * @param corruptionCount corrupt or unreadable log regions that were found since the shard was opened, and not repaired
  * @param waitingConsumers consumers in a long poll
- * @param batchInProgress the number of the batch that is being written or fsynced; 0 between batches
+ * @param iterationInProgress the number of the iteration that the shard's thread is running; 0 between iterations
  * @param stoppedReason why the shard stopped, or null while it runs
  */
 public record ShardStats(
@@ -22,5 +22,5 @@ public record ShardStats(
         long corruptionCount,
         int waitingConsumers,
         int mailboxCount,
-        long batchInProgress,
+        long iterationInProgress,
         @Nullable String stoppedReason) {}

@@ -125,7 +125,7 @@ final class EmbeddedShardAccess implements AutoCloseable {
 
     /** Runs an application's future callback on the callback thread. */
     void callBack(Runnable callback) {
-        if (shard.holdsWriterLock()) {
+        if (shard.isWriterThread()) {
             callbacks.enqueue(callback); // the thread is woken once, at the end of the batch
         } else {
             callbacks.execute(callback);
@@ -134,7 +134,7 @@ final class EmbeddedShardAccess implements AutoCloseable {
 
     /** Returns whether waiting for the shard on this thread could deadlock. */
     boolean mustNotWait() {
-        return EngineThread.isCurrent() || shard.holdsWriterLock();
+        return EngineThread.isCurrent() || shard.isWriterThread();
     }
 
     private boolean submitBlocking(Command command) {

@@ -124,7 +124,7 @@ public final class Broker implements AutoCloseable {
      * @param beforeWork run each time before the loop lets the shard process commands
      */
     public ClientLoop clientLoop(Executor loop, Runnable beforeWork) {
-        return new ClientLoop(loop, replies, shard::enqueue, shard::work, beforeWork);
+        return new ClientLoop(loop, replies, shard::enqueue, shard::wake, beforeWork);
     }
 
     /** Returns the committed topics, groups and settings. */

@@ -98,8 +98,7 @@ class ProcessProblemsTest {
                 mq.send(Message.to("orders").body("before"));
                 fsync.hang();
                 var unused = mq.sendAsync(Message.to("orders").body("waits"));
-                // The fsync may run on a network thread, whose other connections then wait too.
-                views.awaitBeginOverHttp(WRITES_STALLED);
+                views.awaitBegin(WRITES_STALLED);
 
                 fsync.repair();
                 views.awaitEnd(WRITES_STALLED);

@@ -25,7 +25,7 @@ final class StallWatch {
     synchronized Optional<HealthProblem> check() {
         long nowMs = shard.clock().time();
         ShardStats stats = shard.broker().stats();
-        long current = stats.stoppedReason() == null ? stats.batchInProgress() : 0;
+        long current = stats.stoppedReason() == null ? stats.iterationInProgress() : 0;
         if (current != batch) {
             batch = current;
             firstSeenMs = nowMs;
