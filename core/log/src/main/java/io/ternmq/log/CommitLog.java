@@ -357,7 +357,12 @@ public final class CommitLog implements AutoCloseable {
         entries.advanceTime(timeMs);
     }
 
-    /** Returns the current disk usage. Thread-safe. */
+    /** See {@link LogDirectory#oldestRunningCall}. Thread-safe. */
+    public long oldestRunningCall() {
+        return directory.oldestRunningCall();
+    }
+
+    /** Returns the current disk usage. Thread-safe; may block on disk I/O. */
     public DiskSpace diskSpace() {
         return DiskSpace.of(directory);
     }

@@ -372,12 +372,17 @@ public final class Shard implements AutoCloseable {
         return log.retention();
     }
 
-    /** Returns the usage of the log's disk. Thread-safe. */
+    /** See {@link LogDirectory#oldestRunningCall}. Thread-safe. */
+    public long oldestDiskCall() {
+        return log.oldestRunningCall();
+    }
+
+    /** Returns the usage of the log's disk. May block on the disk. */
     public DiskSpace diskSpace() {
         return log.diskSpace();
     }
 
-    /** Returns whether the disk is full, and what can be freed. Thread-safe. */
+    /** Returns whether the disk is full, and what can be freed. May block on the disk. */
     public ShardSpace space() {
         return new ShardSpace(
                 log.isDiskFull(),

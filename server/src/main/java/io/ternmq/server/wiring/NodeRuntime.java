@@ -79,7 +79,7 @@ public final class NodeRuntime implements AutoCloseable {
                 upgradeCheck,
                 nanoClock);
         this.inspector = NodeInspector.ofServer(settings, clock, nanoClock);
-        services.node().problems().watch(inspector::problems);
+        services.problems().watchFiles(inspector::problems);
         services.node().problems().watch(settings::problems);
         this.rpcLoops = loops.loops().stream()
                 .map(loop -> new CallerLoop(loop, () -> {}))

@@ -28,7 +28,7 @@ public interface Readers extends AutoCloseable {
         });
     }
 
-    /** Offloads other work that is too slow for an event loop. If the queue is full, runs it on the calling thread. */
+    /** Offloads slow work that needs no disk. If the queue is full, runs it on the calling thread. */
     default void offload(Runnable work) {
         if (!submit(scratch -> work.run())) {
             work.run();

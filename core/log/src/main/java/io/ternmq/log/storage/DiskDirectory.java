@@ -17,15 +17,17 @@ import java.util.stream.Stream;
 /** A directory in the real file system. */
 public final class DiskDirectory implements LogDirectory {
     private final Path path;
+    private final DiskCalls calls;
 
-    private DiskDirectory(Path path) {
+    private DiskDirectory(Path path, DiskCalls calls) {
         this.path = path;
+        this.calls = calls;
     }
 
     /** Opens the directory, creating it and its parents if necessary. */
     public static DiskDirectory open(Path path) throws IOException {
         OwnerOnly.createDirectories(path);
-        return new DiskDirectory(path);
+        return new DiskDirectory(path, new DiskCalls());
     }
 
     @Override
@@ -42,21 +44,25 @@ public final class DiskDirectory implements LogDirectory {
                         StandardOpenOption.TRUNCATE_EXISTING,
                         LinkOption.NOFOLLOW_LINKS);
         };
-        return new DiskFile(OwnerOnly.open(path.resolve(name), options));
+        return new DiskFile(calls.get(() -> OwnerOnly.open(path.resolve(name), options)), calls);
     }
 
     @Override
     public LogDirectory child(String name) throws IOException {
         Path child = path.resolve(name);
-        if (!Files.isDirectory(child)) {
+        if (!calls.get(() -> Files.isDirectory(child))) {
             OwnerOnly.createDirectories(child);
             fsync();
         }
-        return new DiskDirectory(child);
+        return new DiskDirectory(child, calls);
     }
 
     @Override
     public List<String> list() throws IOException {
+        return calls.get(this::fileNames);
+    }
+
+    private List<String> fileNames() throws IOException {
         try (Stream<Path> files = Files.list(path)) {
             return files.filter(Files::isRegularFile)
                     .map(file -> String.valueOf(file.getFileName()))
@@ -91,21 +97,26 @@ public final class DiskDirectory implements LogDirectory {
             return;
         }
         try (FileChannel directory = FileChannel.open(path, StandardOpenOption.READ)) {
-            directory.force(true);
+            calls.run(() -> directory.force(true));
         }
     }
 
     @Override
     public long usableBytes() throws IOException {
-        if (!Files.isDirectory(path)) {
+        if (!calls.get(() -> Files.isDirectory(path))) {
             throw new NoSuchFileException(path.toString());
         }
-        return path.toFile().getUsableSpace();
+        return calls.get(path.toFile()::getUsableSpace);
     }
 
     @Override
-    public long totalBytes() {
-        return path.toFile().getTotalSpace();
+    public long totalBytes() throws IOException {
+        return calls.get(path.toFile()::getTotalSpace);
+    }
+
+    @Override
+    public long oldestRunningCall() {
+        return calls.oldestRunning();
     }
 
     @Override

@@ -10,18 +10,25 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** A file in the real file system. */
 final class DiskFile implements StorageFile {
     private final FileChannel channel;
+    private final DiskCalls calls;
 
-    DiskFile(FileChannel channel) {
+    DiskFile(FileChannel channel, DiskCalls calls) {
+        this.calls = calls;
         this.channel = channel;
     }
 
     @Override
     public int read(ByteBuffer dst, long at) throws IOException {
         int begin = dst.position();
-        while (dst.hasRemaining()) {
-            if (channel.read(dst, at + dst.position() - begin) < 0) {
-                break;
+        DiskCalls.Generation joined = calls.beginCall();
+        try {
+            while (dst.hasRemaining()) {
+                if (channel.read(dst, at + dst.position() - begin) < 0) {
+                    break;
+                }
             }
+        } finally {
+            joined.endCall();
         }
         return dst.position() - begin;
     }
@@ -29,19 +36,29 @@ final class DiskFile implements StorageFile {
     @Override
     public void write(ByteBuffer src, long at) throws IOException {
         int begin = src.position();
-        while (src.hasRemaining()) {
-            channel.write(src, at + src.position() - begin);
+        DiskCalls.Generation joined = calls.beginCall();
+        try {
+            while (src.hasRemaining()) {
+                channel.write(src, at + src.position() - begin);
+            }
+        } finally {
+            joined.endCall();
         }
     }
 
     @Override
     public void fsync() throws IOException {
-        channel.force(false); // fdatasync also flushes the file size
+        DiskCalls.Generation joined = calls.beginCall();
+        try {
+            channel.force(false); // fdatasync also flushes the file size
+        } finally {
+            joined.endCall();
+        }
     }
 
     @Override
     public long size() throws IOException {
-        return channel.size();
+        return calls.get(channel::size);
     }
 
     @Override

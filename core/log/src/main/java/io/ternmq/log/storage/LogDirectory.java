@@ -46,6 +46,14 @@ public interface LogDirectory {
         return 0;
     }
 
+    /**
+     * Returns a number that stays the same for as long as the oldest running read, write or fsync does not end; 0 if
+     * none runs. Covers the subdirectories too. Does not block.
+     */
+    default long oldestRunningCall() {
+        return 0;
+    }
+
     /** Returns the name of the storage, for error messages when it is full. */
     default String storageName() {
         return "disk";

@@ -17,6 +17,11 @@ public interface AdminEntry {
      */
     <T> CompletableFuture<T> submit(AdminCaller caller, Function<ServerAdmin, T> request);
 
+    /** Like {@link #submit(AdminCaller, Function)}, on the lane's threads if the queue has a disk that can hang. */
+    default <T> CompletableFuture<T> submit(AdminLane lane, AdminCaller caller, Function<ServerAdmin, T> request) {
+        return submit(caller, request);
+    }
+
     /** Returns whether any shard accepts requests. Does not block. */
     boolean isReady();
 }

@@ -25,11 +25,15 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
     private final NodeProblems problems;
     private final AdminDispatcher dispatcher;
     private final AdminThreads threads;
+    private final AdminThreads monitoringThreads;
+    private final AdminThreads healthThreads;
     private volatile @Nullable RecordDecoder decoder;
 
     public NodeAdmin(Node node, AdminSettings settings, AdminServices services) {
         this.node = node;
         this.threads = new AdminThreads("tern-admin", node.memory().limits());
+        this.monitoringThreads = new AdminThreads("tern-admin-monitoring", node.memory().limits());
+        this.healthThreads = new AdminThreads("tern-admin-health", node.memory().limits());
         this.settings = settings;
         this.hasMqtt = services.mqtt() != null;
         this.history = new PerShard<>(shard -> new History(
@@ -64,7 +68,7 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
      */
     public void checkPeriodically(Runnable check) {
         node.internalCaller().callerLoop().later(PROBLEM_CHECK_MS, () -> {
-            var unused = threads.submit(() -> {
+            var unused = monitoringThreads.submit(() -> {
                         check.run();
                         return true;
                     })
@@ -93,7 +97,17 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
 
     @Override
     public <T> CompletableFuture<T> submit(AdminCaller caller, Function<ServerAdmin, T> request) {
-        return threads.submit(() -> request.apply(as(caller)));
+        return submit(AdminLane.GENERAL, caller, request);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> submit(AdminLane lane, AdminCaller caller, Function<ServerAdmin, T> request) {
+        AdminThreads ofLane = switch (lane) {
+            case GENERAL -> threads;
+            case MONITORING -> monitoringThreads;
+            case HEALTH -> healthThreads;
+        };
+        return ofLane.submit(() -> request.apply(as(caller)));
     }
 
     /** Returns the admin service for clients on the port of a shard that this node leads. */
@@ -122,6 +136,9 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
     @Override
     public void close() {
         threads.close();
+        monitoringThreads.close();
+        healthThreads.close();
+        problems.close();
         dispatcher.close();
     }
 }

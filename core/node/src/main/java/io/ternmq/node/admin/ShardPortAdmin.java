@@ -118,7 +118,7 @@ public final class ShardPortAdmin {
                             + "; use --connect http://HOST:PORT with the content of the file http-token as --token,"
                             + " or create a user");
         }
-        return admin.submit(caller(principal, from, call.who()), server -> {
+        return admin.submit(AdminLane.of(call.operation()), caller(principal, from, call.who()), server -> {
             // A small request may have a response of several megabytes, and the client might never read it, so
             // check the connection's memory first.
             if (!memory.hasCapacity()) {

@@ -15,10 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Measures this node's disk and the shards' queues. Thread-safe. Results arrive on the caller's event loop. */
 public final class NodeStorage {
+    private static final long UNKNOWN_BYTES = -1;
+
     private final Node node;
     private final Path directory;
 
-    /** The data directory, and the size of its file system. */
+    /** The data directory, and the size of its file system; -1 if too many reads wait for the disk. */
     public record Volume(String path, long totalBytes, long usableBytes) {}
 
     /** @param topics null for all */
@@ -52,13 +54,16 @@ public final class NodeStorage {
     }
 
     public void volume(Caller caller, Consumer<Volume> result) {
-        node.offload(() -> {
+        boolean isAccepted = node.readers().submit(scratch -> {
             var volume = new Volume(
                     directory.toString(),
                     directory.toFile().getTotalSpace(),
                     directory.toFile().getUsableSpace());
             caller.callerLoop().execute(() -> result.accept(volume));
         });
+        if (!isAccepted) {
+            result.accept(new Volume(directory.toString(), UNKNOWN_BYTES, UNKNOWN_BYTES));
+        }
     }
 
     /**

@@ -5,6 +5,7 @@ import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
+import io.ternmq.node.admin.AdminLane;
 import io.ternmq.node.admin.ClientAdminCall;
 import java.util.List;
 import java.util.Set;
@@ -37,6 +38,7 @@ public final class AdminCallResource {
         } catch (IllegalArgumentException malformed) {
             throw ProblemException.invalid("body", String.valueOf(malformed.getMessage()), "an encoded call");
         }
-        httpCall.respondBytes(BINARY, LARGE_AREAS.contains(call.operation().split("\\.", 2)[0]), call::execute);
+        httpCall.in(AdminLane.of(call.operation()))
+                .respondBytes(BINARY, LARGE_AREAS.contains(call.operation().split("\\.", 2)[0]), call::execute);
     }
 }

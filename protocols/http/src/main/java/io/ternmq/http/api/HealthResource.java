@@ -7,7 +7,10 @@ import io.ternmq.admin.MonitorAdmin.Status;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.RequiredRole;
+import io.ternmq.http.call.ResponseSchema;
+import io.ternmq.node.admin.AdminLane;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /** REST resource for liveness, readiness, health, and the list of problems. */
@@ -32,17 +35,21 @@ public final class HealthResource {
                         .requires(RequiredRole.LOGIN)
                         .responds(
                                 Health.class,
-                                call -> call.execute(
-                                        admin -> admin.monitor().health(),
-                                        health -> call.json(health.status() == Status.DOWN ? 503 : 200, health)))
+                                call -> call.in(AdminLane.HEALTH)
+                                        .execute(
+                                                admin -> admin.monitor().health(),
+                                                health ->
+                                                        call.json(health.status() == Status.DOWN ? 503 : 200, health)))
                         .perShard(),
                 Operation.get(
                                 HttpCall.BASE + "/problems",
                                 "Checks the groups, and lists all problems, most severe first.")
                         .requires(RequiredRole.LOGIN)
-                        .returnsList(
-                                HealthProblem.class,
-                                (call, admin) -> admin.monitor().problems()),
+                        .responds(
+                                ResponseSchema.list(HealthProblem.class),
+                                call -> call.in(AdminLane.MONITORING)
+                                        .respond(admin ->
+                                                Map.of("items", admin.monitor().problems()))),
                 Operation.get(
                                 HttpCall.BASE + "/attention",
                                 "Lists the first 20 problems in an older form, without notices.")

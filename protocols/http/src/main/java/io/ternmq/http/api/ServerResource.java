@@ -7,6 +7,7 @@ import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.metrics.Metrics;
+import io.ternmq.node.admin.AdminLane;
 import io.vertx.core.internal.buffer.BufferInternal;
 import java.time.Instant;
 import java.util.List;
@@ -56,17 +57,19 @@ public final class ServerResource {
         call.client().principal().requireMonitor();
         String accept = call.request().getHeader("Accept");
         String acceptEncoding = call.request().getHeader("Accept-Encoding");
-        call.execute(
-                admin -> metrics.scrape(
-                        admin.monitor().metrics(),
-                        !call.has(HttpCall.BROKER),
-                        accept,
-                        acceptEncoding != null && GZIP.matcher(acceptEncoding).find()),
-                exposition -> {
-                    if (exposition.isCompressed()) {
-                        call.response().putHeader("Content-Encoding", "gzip");
-                    }
-                    call.bytes(exposition.type(), BufferInternal.buffer(exposition.text()));
-                });
+        call.in(AdminLane.MONITORING)
+                .execute(
+                        admin -> metrics.scrape(
+                                admin.monitor().metrics(),
+                                !call.has(HttpCall.BROKER),
+                                accept,
+                                acceptEncoding != null
+                                        && GZIP.matcher(acceptEncoding).find()),
+                        exposition -> {
+                            if (exposition.isCompressed()) {
+                                call.response().putHeader("Content-Encoding", "gzip");
+                            }
+                            call.bytes(exposition.type(), BufferInternal.buffer(exposition.text()));
+                        });
     }
 }

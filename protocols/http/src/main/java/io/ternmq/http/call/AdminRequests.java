@@ -6,9 +6,13 @@ import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.Limits;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.AdminEntry;
+import io.ternmq.node.admin.AdminLane;
 import io.ternmq.protocol.request.RejectedException;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -25,14 +29,29 @@ public final class AdminRequests {
     private final AdminEntry admin;
     private final LongSupplier clockMs;
     private final Limits limits;
-    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-    private int readCount;
+    private final Map<AdminLane, Reads> reads = new EnumMap<>(AdminLane.class);
+
+    /** The reads of one lane. Guarded by the enclosing object. */
+    private static final class Reads {
+        private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+        private int runningCount;
+    }
 
     public AdminRequests(AdminEntry admin, LongSupplier clockMs, Limits limits) {
         this.admin = admin;
         this.clockMs = clockMs;
         this.limits = limits;
-        limits.get(LimitKind.ADMIN_QUEUE).measure("HTTP", () -> new Limit.Use(waiting.size(), WAITING_MAX));
+        for (AdminLane lane : AdminLane.values()) {
+            reads.put(lane, new Reads());
+        }
+        limits.get(LimitKind.ADMIN_QUEUE).measure("HTTP", () -> new Limit.Use(longestQueue(), WAITING_MAX));
+    }
+
+    private synchronized int longestQueue() {
+        return reads.values().stream()
+                .mapToInt(lane -> lane.waiting.size())
+                .max()
+                .orElse(0);
     }
 
     Limits limits() {
@@ -44,48 +63,50 @@ public final class AdminRequests {
     }
 
     /**
-     * @param isPaced whether the request waits until the results of earlier requests are consumed
+     * @param isPaced whether the request waits until the results of earlier requests of its lane are consumed
      * @param consumer is called immediately with the future of the result; it must arrange for the result to be
      *     processed on {@code loop}
      */
     <T> void submit(
+            AdminLane lane,
             AdminCaller caller,
             Context loop,
             boolean isPaced,
             Function<ServerAdmin, T> request,
             Consumer<CompletableFuture<T>> consumer) {
         if (!isPaced) {
-            consumer.accept(admin.submit(caller, request));
+            consumer.accept(admin.submit(lane, caller, request));
             return;
         }
         CompletableFuture<T> result = new CompletableFuture<>();
         consumer.accept(result);
+        Reads ofLane = Objects.requireNonNull(reads.get(lane));
         Runnable read = () -> {
-            var unused = admin.submit(caller, request).whenComplete((value, failure) -> {
+            var unused = admin.submit(lane, caller, request).whenComplete((value, failure) -> {
                 boolean unusedDone = failure == null ? result.complete(value) : result.completeExceptionally(failure);
-                loop.runOnContext(consumed -> startNext());
+                loop.runOnContext(consumed -> startNext(ofLane));
             });
         };
         synchronized (this) {
-            if (waiting.size() == WAITING_MAX) {
+            if (ofLane.waiting.size() == WAITING_MAX) {
                 limits.hit(LimitKind.ADMIN_QUEUE, "");
                 result.completeExceptionally(RejectedException.busy());
                 return;
             }
-            if (readCount == READS_MAX) {
-                waiting.add(read);
+            if (ofLane.runningCount == READS_MAX) {
+                ofLane.waiting.add(read);
                 return;
             }
-            readCount++;
+            ofLane.runningCount++;
         }
         read.run();
     }
 
-    private void startNext() {
+    private void startNext(Reads ofLane) {
         Runnable next;
         synchronized (this) {
-            next = waiting.poll();
-            readCount -= next == null ? 1 : 0;
+            next = ofLane.waiting.poll();
+            ofLane.runningCount -= next == null ? 1 : 0;
         }
         if (next != null) {
             next.run();

@@ -7,6 +7,7 @@ import io.ternmq.admin.Page;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.node.Caller;
 import io.ternmq.node.admin.AdminCaller;
+import io.ternmq.node.admin.AdminLane;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
 import io.vertx.core.Context;
@@ -56,6 +57,7 @@ public final class HttpCall {
     private final Incoming incoming;
     private final Query query;
     private final ResponseWriter writer;
+    private AdminLane lane = AdminLane.GENERAL;
     private List<String> missing = List.of();
 
     /**
@@ -273,6 +275,12 @@ public final class HttpCall {
         execute(request, next, this::problem);
     }
 
+    /** Chooses the threads for this call's admin requests. */
+    public HttpCall in(AdminLane chosen) {
+        lane = chosen;
+        return this;
+    }
+
     /** Runs an admin request and passes its result or problem to a callback on this event loop. */
     public <T> void execute(Function<AdminAreas, T> request, Consumer<T> next, Consumer<Problem> otherwise) {
         Function<ServerAdmin, T> scoped = onShard(request);
@@ -318,6 +326,7 @@ public final class HttpCall {
     private <T> void submit(
             boolean isPaced, Function<ServerAdmin, T> request, Consumer<T> next, Consumer<Problem> otherwise) {
         admin.submit(
+                lane,
                 new AdminCaller(
                         client.principal(), origin().address(), caller.name().isEmpty() ? "http" : caller.name()),
                 loop,

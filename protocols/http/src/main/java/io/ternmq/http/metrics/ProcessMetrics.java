@@ -1,10 +1,9 @@
 package io.ternmq.http.metrics;
 
 import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
-import io.micrometer.core.instrument.binder.system.DiskSpaceMetrics;
 import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
@@ -18,6 +17,8 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.MetricsSnapshot.Family;
 import io.ternmq.admin.MetricsSnapshot.Sample;
+import io.ternmq.node.admin.local.DiskQuery;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +78,9 @@ public final class ProcessMetrics implements Supplier<List<Family>> {
         new ProcessorMetrics().bindTo(opened);
         new UptimeMetrics().bindTo(opened);
         new FileDescriptorMetrics().bindTo(opened);
-        new DiskSpaceMetrics(dataDirectory.toFile(), Tags.empty()).bindTo(opened);
+        File directory = dataDirectory.toFile();
+        diskGauge("disk.free", "Usable space for path", directory::getUsableSpace, opened);
+        diskGauge("disk.total", "Total space for path", directory::getTotalSpace, opened);
         if (Files.isReadable(IO_COUNTERS)) {
             FunctionCounter.builder("process.disk.read", "read_bytes", ProcessMetrics::ioBytes)
                     .baseUnit("bytes")
@@ -89,6 +92,16 @@ public final class ProcessMetrics implements Supplier<List<Family>> {
                     .register(opened);
         }
         return opened;
+    }
+
+    /** The value is NaN while the disk hangs. */
+    private void diskGauge(String name, String description, Supplier<Number> bytes, PrometheusMeterRegistry opened) {
+        var query = new DiskQuery<>(bytes);
+        Gauge.builder(name, () -> query.get(DiskQuery.WAIT_MS).orElse(Double.NaN))
+                .tag("path", dataDirectory.toFile().getAbsolutePath())
+                .baseUnit("bytes")
+                .description(description)
+                .register(opened);
     }
 
     private static double ioBytes(String counter) {

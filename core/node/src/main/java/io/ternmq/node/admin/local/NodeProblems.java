@@ -10,11 +10,14 @@ import io.ternmq.admin.problem.LimitRules;
 import io.ternmq.admin.problem.Limits;
 import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.admin.problem.ProblemList;
+import io.ternmq.broker.admin.AdminService;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.PerShard;
 import io.ternmq.node.ShardHandle;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.ProblemLog;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.upgrade.Feature;
 import java.util.ArrayList;
@@ -22,6 +25,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -32,11 +41,31 @@ import java.util.stream.Stream;
  * groups and services are <em>sampled</em> from time to time, because finding them takes requests to a shard.
  */
 public final class NodeProblems {
+    private static final long IDLE_S = 5;
+
     private final Node node;
     private final AdminSettings settings;
     private final ProblemList ofLedShards;
     private final PerShard<ProblemList> samples;
-    private final PerShard<StallWatch> stalls = new PerShard<>(StallWatch::new);
+    private final PerShard<ShardStalls> stalls = new PerShard<>(ShardStalls::new);
+    private final FileProblems ofFiles;
+
+    /** Bounded by the admin threads, because nothing starts for a shard that is known to hang. */
+    private final ThreadPoolExecutor shardQueries = new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            IDLE_S,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            work -> {
+                var thread = new Thread(work, "tern-shard-query");
+                thread.setDaemon(true);
+                return thread;
+            },
+            (work, closed) -> {
+                throw new RejectedException(ErrorCode.STOPPED, "the server is stopping");
+            });
+
     private volatile List<HealthProblem> lastConditions = List.of();
     private volatile OtherNodes others = OtherNodes.NONE;
 
@@ -48,17 +77,22 @@ public final class NodeProblems {
         ofLedShards.watch(() -> ledShards()
                 .flatMap(shard -> new ShardConditions(shard, settings).ofCluster().stream())
                 .toList());
-        ofLedShards.watch(
-                () -> ledShards().flatMap(shard -> stall(shard).stream()).toList());
+        ofLedShards.watch(this::stalls);
         ofLedShards.watch(this::openAccess);
         ofLedShards.watch(() -> failedBackups(services));
         node.problems().watch(this::leaderlessShards);
-        node.problems()
-                .watch(() -> ledShards()
-                        .flatMap(shard -> new ShardConditions(shard, settings).ofDisk().stream())
-                        .toList());
-        node.problems().watch(this::missingKey);
+        this.ofFiles = new FileProblems(node.clock());
+        ofFiles.watch(() -> ledShards()
+                .flatMap(shard -> new ShardConditions(shard, settings).ofDisk().stream())
+                .toList());
+        ofFiles.watch(this::missingKey);
+        node.problems().watch(ofFiles);
         node.problems().watch(this::strainedLimits);
+    }
+
+    /** Adds a source of the node's problems that may block on a disk. */
+    public void watchFiles(Supplier<List<HealthProblem>> source) {
+        ofFiles.watch(source);
     }
 
     /** Call once, while a cluster node starts. */
@@ -95,7 +129,27 @@ public final class NodeProblems {
         return problems;
     }
 
-    Optional<HealthProblem> stall(LocalShard shard) {
+    /**
+     * Runs a query that needs the shard's thread or files. Returns nothing once a shard turns out to hang, which the
+     * caller must then report without further delay. Any shard counts, because they share the disk.
+     */
+    <T> Optional<T> unlessStalled(LocalShard shard, Function<AdminService, T> query) {
+        if (stall(shard).isPresent()) {
+            return Optional.empty();
+        }
+        Future<T> running = shardQueries.submit(() -> shard.adminExecutor().callAs(Principal.OWNER, query));
+        Optional<T> result;
+        do {
+            result = DiskQuery.await(running, DiskQuery.WAIT_MS);
+        } while (result.isEmpty() && stall(shard).isEmpty() && stalls().isEmpty());
+        return result;
+    }
+
+    private List<HealthProblem> stalls() {
+        return ledShards().flatMap(shard -> stall(shard).stream()).toList();
+    }
+
+    private Optional<HealthProblem> stall(LocalShard shard) {
         try {
             return stalls.of(shard).check();
         } catch (RejectedException resigned) {
@@ -133,6 +187,11 @@ public final class NodeProblems {
     /** Returns what the problems mean for the clients of this node. */
     public MonitorAdmin.Health health(List<HealthProblem> problems) {
         return HealthRules.health(problems, others.ownAddress(), node.router().count());
+    }
+
+    /** Lets the idle threads end. */
+    public void close() {
+        shardQueries.shutdown();
     }
 
     List<MetricsSnapshot.Family> limitMetrics() {

@@ -21,23 +21,16 @@ import io.ternmq.broker.admin.ServerStats;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.admin.history.History;
-import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.ShardSpace;
 import io.ternmq.shard.ShardStats;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 
 /** The health, statistics and metrics of one shard. Admin threads only. */
 final class ShardMonitor implements MonitorAdmin {
-    private static final long STALL_CHECK_MS = 1_000;
-
     private final LocalShard shard;
     private final AdminService service;
     private final AdminSettings settings;
@@ -77,11 +70,8 @@ final class ShardMonitor implements MonitorAdmin {
     @Override
     public List<HealthProblem> problems() {
         ProblemList sample = admin.problems().sampleOf(shard);
-        if (admin.problems().stall(shard).isPresent()) {
-            return sample.current(); // a new sample would wait for the shard, and hold back the news of the stall
-        }
         try {
-            sampleUnlessStalled().ifPresent(found -> sample.report("sample", found));
+            admin.problems().unlessStalled(shard, owner -> sample(admin.withService(owner))).ifPresent(found -> sample.report("sample", found));
             sample.clear(ProblemKind.TASK_FAILED, shard.identity().brokerName());
         } catch (RejectedException | AdminException failure) {
             if (shard.broker().stats().stoppedReason() == null) { // a stopped shard is a problem of its own
@@ -91,29 +81,6 @@ final class ShardMonitor implements MonitorAdmin {
             }
         }
         return sample.current();
-    }
-
-    /** Gives up once the shard turns out to hang, which the caller must then learn without further delay. */
-    private Optional<List<HealthProblem>> sampleUnlessStalled() {
-        CompletableFuture<Optional<List<HealthProblem>>> sampling = CompletableFuture.supplyAsync(
-                () -> Optional.of(
-                        shard.adminExecutor().callAs(Principal.OWNER, owner -> sample(admin.withService(owner)))),
-                work -> {
-                    var thread = new Thread(work, "tern-problem-sample");
-                    thread.setDaemon(true);
-                    thread.start();
-                });
-        try {
-            Optional<List<HealthProblem>> found;
-            do {
-                found = sampling.copy()
-                        .completeOnTimeout(Optional.empty(), STALL_CHECK_MS, TimeUnit.MILLISECONDS)
-                        .join();
-            } while (found.isEmpty() && admin.problems().stall(shard).isEmpty());
-            return found;
-        } catch (CompletionException failed) {
-            throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
-        }
     }
 
     private List<HealthProblem> sample(LocalAdmin owner) {
@@ -180,9 +147,9 @@ final class ShardMonitor implements MonitorAdmin {
         AdminService monitoring = service.forMonitoring();
         boolean isOnlyShardStopped =
                 shard.node().router().count() == 1 && shard.broker().stats().stoppedReason() != null;
-        return isOnlyShardStopped || admin.problems().stall(shard).isPresent()
+        return isOnlyShardStopped
                 ? BrokerSeries.ofUnwritable()
-                : new BrokerSeries(shard.broker()).read(monitoring);
+                : admin.problems().unlessStalled(shard, owner -> new BrokerSeries(shard.broker()).read(monitoring)).orElseGet(BrokerSeries::ofUnwritable);
     }
 
     private List<MetricsSnapshot.Family> mqttMetrics() {
