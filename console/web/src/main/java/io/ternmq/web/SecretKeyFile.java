@@ -18,15 +18,27 @@ public final class SecretKeyFile implements SecretKeys {
     private static final Logger LOG = LoggerFactory.getLogger(SecretKeyFile.class);
 
     private final Path file;
+    private final boolean isPolled;
     private volatile byte[] cached = new byte[0];
 
     public SecretKeyFile(Path file) {
+        this(file, false);
+    }
+
+    /** @param isPolled whether the caller calls {@link #find} regularly, so that {@link #known} need not */
+    public SecretKeyFile(Path file, boolean isPolled) {
         this.file = file;
+        this.isPolled = isPolled;
     }
 
     @Override
     public byte[] find() {
         return cached.length > 0 ? cached : reload();
+    }
+
+    @Override
+    public byte[] known() {
+        return isPolled ? cached : find();
     }
 
     public Path path() {

@@ -7,6 +7,7 @@ import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,8 @@ public final class Reloading<T> {
 
     private final Source<T> source;
     private final Log log;
-    private T current;
+    private final AtomicBoolean isReloadingInBackground = new AtomicBoolean();
+    private volatile T current;
 
     /** The bytes are compared, because a copy may keep a file's size and modification time. */
     private List<ByteBuffer> seenBytes;
@@ -57,9 +59,26 @@ public final class Reloading<T> {
         current = source.read();
     }
 
-    /** Returns the content in use, without reading the files. */
-    public synchronized T current() {
+    /** Returns the content in use, without reading the files. Does not block. */
+    public T current() {
         return current;
+    }
+
+    /** Starts a {@link #reload} on another thread, unless one runs. For event loops, which must not wait for a disk. */
+    public void reloadInBackground() {
+        if (isReloadingInBackground.compareAndSet(false, true)) {
+            var thread = new Thread(
+                    () -> {
+                        try {
+                            T unused = reload();
+                        } finally {
+                            isReloadingInBackground.set(false);
+                        }
+                    },
+                    "tern-tls-reload");
+            thread.setDaemon(true);
+            thread.start();
+        }
     }
 
     /** Returns why the content in use does not work. */

@@ -35,6 +35,7 @@ import io.ternmq.protocol.net.CannotListenException;
 import io.ternmq.protocol.net.ConnectionLimit;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.protocol.net.UnreadResponses;
+import io.ternmq.tls.TlsInitializer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -107,7 +108,7 @@ public final class GrpcServer implements AutoCloseable {
             loops.put(loop, new CallerLoop(loop, () -> {}));
         }
         this.tls = new TlsOrPlain(
-                new TlsContexts(settings.tls(), node.clock()), settings.tls().isRequired(), node::offload);
+                new TlsContexts(settings.tls(), node.clock()), settings.tls().isRequired(), TlsInitializer.OWN_THREAD);
         GrpcLimits limits = settings.limits();
         this.inbound = new InboundBytes(limits.inboundBytesMax(), limits.busyBytesMax(), node.memory());
         String place = "gRPC port " + settings.port();

@@ -7,7 +7,6 @@ import io.ternmq.node.admin.AdminEntry;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.protocol.access.Authenticator;
 import io.ternmq.protocol.limit.MemoryAccount;
-import java.util.concurrent.Executor;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clock the wall clock, for message timestamps
  * @param time the instance's clock, used to resolve relative times
- * @param offload runs work that is too slow for an event loop
  * @param sessionSecret the key for session cookies, if all servers of the queue share one; otherwise null
  */
 public record HttpBackend(
@@ -26,7 +24,6 @@ public record HttpBackend(
         MemoryAccount memory,
         EpochClock clock,
         EpochClock time,
-        Executor offload,
         @Nullable String sessionSecret) {
 
     public static HttpBackend of(Node node, Messaging messaging, AdminEntry admin) {
@@ -37,7 +34,6 @@ public record HttpBackend(
                 node.memory(),
                 node.clock(),
                 node::timeMs,
-                node::offload,
                 null);
     }
 

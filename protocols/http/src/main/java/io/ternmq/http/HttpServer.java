@@ -58,6 +58,7 @@ import io.ternmq.protocol.net.ConnectionLimit;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.protocol.net.UnreadResponses;
 import io.ternmq.tls.TlsDetector;
+import io.ternmq.tls.TlsInitializer;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -156,7 +157,7 @@ public final class HttpServer implements AutoCloseable {
                 settings.tls(),
                 List.of("h2", "http/1.1"),
                 backend.time()::time,
-                backend.offload(),
+                TlsInitializer.OWN_THREAD,
                 line -> warnings.warn("plain text", line));
         this.vertx = Vertx.builder()
                 .with(options)

@@ -17,6 +17,7 @@ import io.ternmq.node.messaging.Messaging;
 import io.ternmq.protocol.net.CannotListenException;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.tls.TlsDetector;
+import io.ternmq.tls.TlsInitializer;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -77,8 +78,8 @@ public final class KafkaServer implements AutoCloseable {
                 loops,
                 node::timeMs);
         this.context = shared;
-        this.tls =
-                new TlsDetector(settings.tls(), node::timeMs, node::offload, line -> shared.warn("plain text", line));
+        this.tls = new TlsDetector(
+                settings.tls(), node::timeMs, TlsInitializer.OWN_THREAD, line -> shared.warn("plain text", line));
         this.connections = new DefaultChannelGroup(loops.group().next(), true);
         loops.loops().forEach(loop -> callerLoops.put(loop, new CallerLoop(loop, () -> {})));
     }

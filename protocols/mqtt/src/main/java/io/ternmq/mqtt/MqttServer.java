@@ -37,6 +37,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.pubsub.PubSub;
 import io.ternmq.pubsub.UpgradeCheck;
 import io.ternmq.tls.TlsDetector;
+import io.ternmq.tls.TlsInitializer;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -97,8 +98,8 @@ public final class MqttServer implements AutoCloseable {
         this.loop = (EventLoop) group.iterator().next();
         EventLoops.sleepLonger(group);
         RateLimitedLog warnings = new RateLimitedLog(LOG, node::timeMs);
-        this.tls =
-                new TlsDetector(settings.tls(), node::timeMs, node::offload, line -> warnings.warn("plain text", line));
+        this.tls = new TlsDetector(
+                settings.tls(), node::timeMs, TlsInitializer.OWN_THREAD, line -> warnings.warn("plain text", line));
     }
 
     /**

@@ -21,6 +21,7 @@ import io.ternmq.remoting.connection.RemotingConnectionHandler;
 import io.ternmq.remoting.connection.RemotingLimits;
 import io.ternmq.remoting.context.RemotingContext;
 import io.ternmq.tls.TlsDetector;
+import io.ternmq.tls.TlsInitializer;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -62,7 +63,8 @@ public final class RemotingServer implements AutoCloseable {
         this.loops = loops;
         this.admissionControl = new AdmissionControl(settings.limits(), node.memory());
         this.warnings = log;
-        this.tls = new TlsDetector(settings.tls(), node::timeMs, node::offload, line -> log.warn("plain text", line));
+        this.tls = new TlsDetector(
+                settings.tls(), node::timeMs, TlsInitializer.OWN_THREAD, line -> log.warn("plain text", line));
     }
 
     /**

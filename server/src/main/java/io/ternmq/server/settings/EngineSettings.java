@@ -231,10 +231,11 @@ public final class EngineSettings {
     }
 
     /** @throws SettingException if the key file exists but contains no valid key */
-    static SecretKeyFile secretKeys(ServerConfig config) {
+    static SecretKeyFile secretKeys(ServerConfig config, boolean isPolled) {
         String file = config.get(ServerSetting.ACCESS_KEY_FILE);
         var keys = new SecretKeyFile(
-                file.isEmpty() ? DataDirectory.secretKey(Path.of(config.get(ServerSetting.DATA_DIR))) : Path.of(file));
+                file.isEmpty() ? DataDirectory.secretKey(Path.of(config.get(ServerSetting.DATA_DIR))) : Path.of(file),
+                isPolled);
         try {
             byte[] unused = keys.find();
             return keys;

@@ -56,7 +56,7 @@ public record NodePlan(
                 Path.of(config.get(ServerSetting.DATA_DIR)),
                 config.get(ServerSetting.ACCESS),
                 AccessPlan.of(config),
-                EngineSettings.secretKeys(config),
+                EngineSettings.secretKeys(config, true),
                 EngineSettings.memory(config),
                 config.get(ServerSetting.RESERVE_SIZE),
                 backups,

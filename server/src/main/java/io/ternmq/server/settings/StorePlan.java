@@ -36,7 +36,7 @@ public record StorePlan(
                 new DatabaseBackend.Options(
                         config.get(ServerSetting.BROKER_NAME),
                         config.get(ServerSetting.ACCESS),
-                        EngineSettings.secretKeys(config),
+                        EngineSettings.secretKeys(config, false),
                         new Bcrypt(),
                         EngineSettings.memory(config),
                         directory,

@@ -22,7 +22,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Mutual TLS between processes with certificates from the same CAs. Each handshake uses the latest files that match, so
+ * Mutual TLS between processes with certificates from the same CAs. Each handshake starts a reload of the files, so
  * a renewal needs no restart. Thread-safe.
  */
 public final class CertificateTls extends X509ExtendedTrustManager {
@@ -50,7 +50,7 @@ public final class CertificateTls extends X509ExtendedTrustManager {
     }
 
     public KeyManager keyManager() {
-        return new PresentedIdentity(() -> files.reload().own());
+        return new PresentedIdentity(() -> forHandshake().own());
     }
 
     /** Reads the files, and describes the certificate that is used from now on. Host names are not checked. */
@@ -67,8 +67,13 @@ public final class CertificateTls extends X509ExtendedTrustManager {
                 Optional.empty());
     }
 
+    private ServerIdentity forHandshake() {
+        files.reloadInBackground();
+        return files.current();
+    }
+
     private synchronized X509ExtendedTrustManager trust() {
-        ServerIdentity latest = files.reload();
+        ServerIdentity latest = forHandshake();
         if (!latest.equals(trusting)) {
             trusting = latest;
             trust = trustManager(latest);

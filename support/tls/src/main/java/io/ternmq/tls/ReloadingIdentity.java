@@ -45,20 +45,24 @@ public final class ReloadingIdentity {
         return authorities.isPresent();
     }
 
+    /** Does not wait for the files. On a quiet server, the periodic {@link #status} finds a renewal first. */
     synchronized ServerIdentity identity(long nowMs) {
         if (Math.abs(nowMs - checkedMs) >= CHECK_MS) {
             checkedMs = nowMs;
-            reload();
+            own.reloadInBackground();
+            authorities.ifPresent(Reloading::reloadInBackground);
+        }
+        var latest = new ServerIdentity(
+                own.current(), authorities.map(Reloading::current).orElse(List.of()));
+        if (!latest.equals(identity)) {
+            identity = latest;
         }
         return identity;
     }
 
-    private synchronized void reload() {
-        var latest = new ServerIdentity(
-                own.reload(), authorities.map(Reloading::reload).orElse(List.of()));
-        if (!latest.equals(identity)) {
-            identity = latest;
-        }
+    private void reload() {
+        PemIdentity unused = own.reload();
+        authorities.ifPresent(Reloading::reload);
     }
 
     /** Reads the files, and describes the certificate that is served from now on. */

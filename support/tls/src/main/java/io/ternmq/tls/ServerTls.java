@@ -40,7 +40,7 @@ public final class ServerTls {
     }
 
     /**
-     * Returns the current identity: the same object as before unless the files have changed.
+     * Returns the current identity: the same object as before unless a renewal was loaded. Reads no file.
      *
      * @param nowMs epoch milliseconds
      */

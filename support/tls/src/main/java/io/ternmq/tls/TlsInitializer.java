@@ -3,7 +3,9 @@ package io.ternmq.tls;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandler;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,9 +16,17 @@ import org.slf4j.LoggerFactory;
 public final class TlsInitializer {
     private static final Logger LOG = LoggerFactory.getLogger(TlsInitializer.class);
 
+    /** A thread of its own, because those of a shared pool may all be waiting for a hung disk. */
+    public static final Executor OWN_THREAD = work -> {
+        var thread = new Thread(work, "tern-tls-init");
+        thread.setDaemon(true);
+        thread.start();
+    };
+
     private final Runnable initializer;
     private final Executor executor;
-    private volatile boolean isReady;
+    private final AtomicBoolean isBegun = new AtomicBoolean();
+    private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
 
     /** @param initializer initializes TLS; must be idempotent */
     public TlsInitializer(Runnable initializer, Executor executor) {
@@ -26,7 +36,9 @@ public final class TlsInitializer {
 
     /** Starts initialization eagerly, so that the first client does not wait when TLS is required. */
     public void begin() {
-        executor.execute(this::initialize);
+        if (isBegun.compareAndSet(false, true)) {
+            executor.execute(this::initialize);
+        }
     }
 
     /**
@@ -36,14 +48,13 @@ public final class TlsInitializer {
      * @param waiting the handler that has read the connection's first bytes and still holds them
      */
     public boolean ensureReady(ChannelHandlerContext waiting) {
-        if (!isReady) {
-            waiting.channel().config().setAutoRead(false);
-            executor.execute(() -> {
-                initialize();
-                waiting.executor().execute(() -> resume(waiting));
-            });
+        begin();
+        if (ready.isDone()) {
+            return true;
         }
-        return isReady;
+        waiting.channel().config().setAutoRead(false);
+        var unused = ready.thenRunAsync(() -> resume(waiting), waiting.executor());
+        return false;
     }
 
     private void initialize() {
@@ -52,7 +63,7 @@ public final class TlsInitializer {
         } catch (RuntimeException failed) { // the next use fails again and closes that client's connection
             LOG.warn("TLS initialization failed, retrying with the next TLS client: {}", failed.toString());
         } finally {
-            isReady = true;
+            ready.complete(true);
         }
     }
 

@@ -3,6 +3,8 @@ package io.ternmq.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ternmq.pem.Reloading;
 import java.io.IOException;
@@ -12,13 +14,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,28 +59,50 @@ class ServerTlsTest {
     @Test
     void aNewCertificateIsTakenWithoutARestart() throws Exception {
         PemFiles files = PemFiles.make(folder, "server", NOW_MS);
-        ServerTls tls = files.tls(false);
+        var loaded = new ReloadingIdentity(new TlsFiles(files.certificate(), files.key(), Optional.empty()), Set.of());
+        var tls = new ServerTls(Optional.of(loaded), false);
         ServerIdentity old = tls.identity(NOW_MS);
         assertThat(tls.identity(NOW_MS + 60_000)).isSameAs(old);
 
         PemFiles next = PemFiles.make(folder, "next", NOW_MS);
         Files.move(next.certificate(), files.certificate(), StandardCopyOption.REPLACE_EXISTING);
+        assertThat(loaded.status().rejectedRenewal()).isPresent();
         assertThat(tls.identity(NOW_MS + 120_000))
                 .as("whose key is not there yet")
                 .isSameAs(old);
         Files.move(next.key(), files.key(), StandardCopyOption.REPLACE_EXISTING);
 
-        assertThat(tls.identity(NOW_MS + 180_000).chain()).isNotEqualTo(old.chain());
+        var nowMs = new AtomicLong(NOW_MS + 120_000);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> !tls.identity(nowMs.addAndGet(60_000)).chain().equals(old.chain()));
+    }
+
+    /** Opening a named pipe blocks until it has a writer, like a file on a hung disk. */
+    @Test
+    void aHandshakeDoesNotWaitForFilesThatHang() throws Exception {
+        assumeTrue(OS.LINUX.isCurrentOs());
+        PemFiles files = PemFiles.make(folder, "server", NOW_MS);
+        var loaded = new ReloadingIdentity(new TlsFiles(files.certificate(), files.key(), Optional.empty()), Set.of());
+        Files.delete(files.key());
+        assertThat(new ProcessBuilder("mkfifo", files.key().toString()).start().waitFor())
+                .isZero();
+
+        assertThat(CompletableFuture.supplyAsync(() -> loaded.identity(NOW_MS))).succeedsWithin(Duration.ofSeconds(30));
+
+        Files.newOutputStream(files.key()).close();
     }
 
     @Test
     void aCertificateThatIsNotValidYetDoesNotReplaceAValidOne() throws Exception {
         long nowMs = System.currentTimeMillis();
-        ServerTls tls = PemFiles.make(folder, "server", nowMs).tls(false);
+        PemFiles files = PemFiles.make(folder, "server", nowMs);
+        var loaded = new ReloadingIdentity(new TlsFiles(files.certificate(), files.key(), Optional.empty()), Set.of());
+        var tls = new ServerTls(Optional.of(loaded), false);
         ServerIdentity old = tls.identity(nowMs);
 
         PemFiles unused = PemFiles.make(folder, "server", nowMs + TimeUnit.DAYS.toMillis(2));
 
+        assertThat(loaded.status().rejectedRenewal()).isPresent();
         assertThat(tls.identity(nowMs + 60_000)).isSameAs(old);
     }
 

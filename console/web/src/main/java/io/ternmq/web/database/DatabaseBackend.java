@@ -208,7 +208,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
 
     public HttpBackend http() {
         return new HttpBackend(
-                messaging, this, services.accounts().authentication(), memory, clock, clock, timer, sessionSecret);
+                messaging, this, services.accounts().authentication(), memory, clock, clock, sessionSecret);
     }
 
     @Override

@@ -165,8 +165,11 @@ public final class Authentication implements Authenticator {
      * decrypt them or no secrets are stored.
      */
     public @Nullable String keyProblem() {
+        return keyProblem(keys.find());
+    }
+
+    private @Nullable String keyProblem(byte[] key) {
         String fingerprint = state.get().get(KEY_FINGERPRINT);
-        byte[] key = keys.find();
         if (fingerprint == null || (key.length > 0 && fingerprint.equals(new SecretBox(key).fingerprint()))) {
             return null;
         }
@@ -190,11 +193,14 @@ public final class Authentication implements Authenticator {
 
     /**
      * Evicts a user from the cache if decrypting the user's secret failed earlier and the right key is now available.
-     * An operator may add the key file while the node is running.
+     * An operator may add the key file while the node is running, and the next check of the problems finds it.
      */
     private void retryUnreadableSecret(String name) {
         CachedUser user = cache.get(name);
-        if (user != null && user.secrets.isEmpty() && user.account.sealedSecret() != null && keyProblem() == null) {
+        if (user != null
+                && user.secrets.isEmpty()
+                && user.account.sealedSecret() != null
+                && keyProblem(keys.known()) == null) {
             cache.remove(name, user);
         }
     }
@@ -451,7 +457,7 @@ public final class Authentication implements Authenticator {
 
     @Override
     public byte[] sessionKey() {
-        byte[] key = keys.find();
+        byte[] key = keys.known();
         return key.length == 0 ? key : new SecretBox(key).derive("session");
     }
 
@@ -596,7 +602,7 @@ public final class Authentication implements Authenticator {
     }
 
     private byte[] secret(Account account, @Nullable String sealed) {
-        byte[] key = keys.find();
+        byte[] key = keys.known();
         if (sealed == null || key.length == 0) {
             if (sealed != null) {
                 LOG.error("Cannot decrypt the secret of user {}: the key file is missing", account.name());

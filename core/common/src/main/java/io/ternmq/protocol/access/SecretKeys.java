@@ -6,8 +6,13 @@ import org.jspecify.annotations.Nullable;
 public interface SecretKeys {
     int KEY_BYTES = 32;
 
-    /** Returns the key; empty if none exists yet. */
+    /** Returns the key; empty if none exists yet. May block on a disk. */
     byte[] find();
+
+    /** Like {@link #find}, for event loops. A node does not look at its disk, and so may learn of a new key late. */
+    default byte[] known() {
+        return find();
+    }
 
     /** Generates a key, stores it durably and returns it. */
     byte[] create();

@@ -13,6 +13,7 @@ import io.ternmq.remoting.connection.AdmissionControl;
 import io.ternmq.remoting.connection.RemotingLimits;
 import io.ternmq.tls.ServerTls;
 import io.ternmq.tls.TlsDetector;
+import io.ternmq.tls.TlsInitializer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +44,7 @@ public final class RemotingGateway implements AutoCloseable {
         RateLimitedLog log = new RateLimitedLog(LOG, dialer.node().clock());
         this.warnings = log;
         this.tls = new TlsDetector(
-                tls, dialer.node().clock()::time, dialer.node()::offload, line -> log.warn("plain text", line));
+                tls, dialer.node().clock()::time, TlsInitializer.OWN_THREAD, line -> log.warn("plain text", line));
     }
 
     /**

@@ -81,6 +81,11 @@ public final class ClusterKeys implements SecretKeys, AutoCloseable {
     }
 
     @Override
+    public byte[] known() {
+        return file.known();
+    }
+
+    @Override
     public byte[] create() {
         return file.create();
     }
