@@ -216,7 +216,7 @@ public final class CommitLog implements AutoCloseable {
                     clock,
                     listener);
             corruptionTracker = new CorruptionTracker(listener);
-            EntryLocator entryLocator = new EntryLocator(flusher::logId);
+            EntryLocator entryLocator = new EntryLocator(files, flusher::logId);
             reader = new LogReader(files, indexes, corruptionTracker, bounds, entryLocator);
             entryReader = new EntryReader(files, flusher::logId, corruptionTracker);
             segmentRepairer = new SegmentRepairer(files, entryLocator, flusher, corruptionTracker);
@@ -798,7 +798,7 @@ public final class CommitLog implements AutoCloseable {
         }
         if (applier == null) {
             applier = new ReplicatedEntryApplier(
-                    entries, files, new EntryLocator(flusher::logId), indexes, state, flusher.logId());
+                    entries, files, new EntryLocator(files, flusher::logId), indexes, state, flusher.logId());
         }
         long begin = endPosition();
         try {

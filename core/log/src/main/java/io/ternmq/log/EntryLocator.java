@@ -6,6 +6,7 @@ import io.ternmq.log.entry.EntryLayout;
 import io.ternmq.log.entry.EntryView;
 import io.ternmq.log.entry.RecordKind;
 import io.ternmq.log.segment.Segment;
+import io.ternmq.log.segment.SegmentFiles;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import java.io.IOException;
@@ -35,9 +36,11 @@ final class EntryLocator {
         NO_MESSAGE
     }
 
+    private final SegmentFiles files;
     private final LongSupplier logId;
 
-    EntryLocator(LongSupplier logId) {
+    EntryLocator(SegmentFiles files, LongSupplier logId) {
+        this.files = files;
         this.logId = logId;
     }
 
@@ -52,6 +55,10 @@ final class EntryLocator {
         int stepBytes = STEP_BYTES_MIN;
         while (before > lowest) {
             long from = Math.max(lowest, before - stepBytes);
+            long inMemoryFrom = files.recent().begin();
+            if (scratch.prefersMemory() && inMemoryFrom < before) {
+                from = Math.max(from, inMemoryFrom);
+            }
             long header = lastHeader(segment, from, before, scratch);
             if (header >= 0 && load(segment, header, limit, scratch)) {
                 return position < scratch.entry().next().position() ? row(position, scratch.entry()) : Found.NO_ENTRY;
@@ -65,7 +72,7 @@ final class EntryLocator {
     /** Returns the last candidate header position before {@code before}, or -1. */
     private long lastHeader(Segment segment, long from, long before, ReadScratch scratch) throws IOException {
         int bytes = (int) (before - from) + SIGNATURE_BYTES - 1;
-        if (segment.file().read(scratch.cleared(bytes), from - segment.begin()) < bytes) {
+        if (read(segment, from, bytes, scratch) < bytes) {
             return -1;
         }
         UnsafeBuffer view = scratch.view();
@@ -100,17 +107,20 @@ final class EntryLocator {
     boolean load(Segment segment, long header, long limit, ReadScratch scratch) throws IOException {
         EntryView entry = scratch.entry();
         entry.wrap(scratch.cleared(EntryLayout.HEADER_BYTES), 0);
-        boolean possible = segment.file().read(scratch.cleared(EntryLayout.HEADER_BYTES), header - segment.begin())
-                        == EntryLayout.HEADER_BYTES
+        boolean possible = read(segment, header, EntryLayout.HEADER_BYTES, scratch) == EntryLayout.HEADER_BYTES
                 && entry.headerProblem(header, logId.getAsLong()) == null
                 && entry.totalBytes() <= limit - header;
         if (!possible) {
             return false;
         }
         int bytes = entry.totalBytes();
-        boolean whole = segment.file().read(scratch.cleared(bytes), header - segment.begin()) == bytes;
+        boolean whole = read(segment, header, bytes, scratch) == bytes;
         entry.wrap(scratch.bytes(), 0);
         return whole && entry.problem() == null;
+    }
+
+    private int read(Segment segment, long position, int bytes, ReadScratch scratch) throws IOException {
+        return files.read(segment, scratch.cleared(bytes), position, scratch.prefersMemory());
     }
 
     private static Found row(long position, EntryView entry) {

@@ -71,6 +71,17 @@ public final class LogReader {
     }
 
     /**
+     * Returns whether a queue can be read from an offset on without the disk, with {@link ReadScratch#forEventLoop}.
+     *
+     * @param first receives the offset's index entry
+     */
+    public boolean isInMemory(int queueNo, long offset, IndexEntries first) {
+        return indexes.queues().copyUncommitted(queueNo, offset, 1, first) > 0
+                && offset >= indexes.queues().movedEnd(queueNo) // a moved message may precede older positions
+                && files.recent().offers(first.isHole(0) ? first.position(0) : first.recordPosition(0));
+    }
+
+    /**
      * Reads messages of a queue in order.
      *
      * @param filter applied to the tag hashes in the index, before records are read

@@ -50,7 +50,9 @@ enum Probe {
         DeltaExpander deltas = scratch.deltas();
         boolean isFound = read(segment, position, bytes, scratch)
                 && deltas.select(scratch.view(), 0, bytes, position)
-                && (deltas.hasBase() || deltas.loadBase(segment.file(), segment.begin()));
+                && (deltas.hasBase()
+                        || deltas.loadBase(
+                                (dst, at) -> segment.file().read(dst, at - segment.begin()), segment.begin()));
         int length = isFound ? deltas.expand() : -1;
         if (length < 0) {
             return NOTHING;

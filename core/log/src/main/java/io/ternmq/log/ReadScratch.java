@@ -33,8 +33,24 @@ public final class ReadScratch implements AutoCloseable {
     private @Nullable ReadScratch nested;
     private ByteBuffer buffer = ByteBuffer.allocateDirect(INITIAL_BYTES);
 
+    private final boolean prefersMemory;
+
     public ReadScratch() {
+        this(false);
+    }
+
+    /** Returns the memory for reads that {@link LogReader#isInMemory} has allowed. */
+    public static ReadScratch forEventLoop() {
+        return new ReadScratch(true);
+    }
+
+    private ReadScratch(boolean prefersMemory) {
+        this.prefersMemory = prefersMemory;
         view.wrap(buffer);
+    }
+
+    boolean prefersMemory() {
+        return prefersMemory;
     }
 
     IndexEntries entries() {
@@ -67,7 +83,7 @@ public final class ReadScratch implements AutoCloseable {
     /** Returns the memory for a read that a sink starts while this one is in use. */
     ReadScratch nested() {
         if (nested == null) {
-            nested = new ReadScratch();
+            nested = new ReadScratch(prefersMemory);
         }
         return nested;
     }

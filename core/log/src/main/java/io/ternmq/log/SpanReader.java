@@ -109,7 +109,7 @@ final class SpanReader {
             return true;
         }
         try {
-            spanBytes = segment.file().read(scratch.cleared(bytes), begin - segment.begin());
+            spanBytes = files.read(segment, scratch.cleared(bytes), begin, scratch.prefersMemory());
             return true;
         } catch (IOException e) {
             problem = e;
@@ -210,7 +210,7 @@ final class SpanReader {
         try {
             int bytes = space.capacity();
             var stored = new MessageRecord().wrap(new UnsafeBuffer(space), 0, bytes);
-            boolean isValid = segment.file().read(space, position - segment.begin()) == bytes
+            boolean isValid = files.read(segment, space, position, scratch.prefersMemory()) == bytes
                     && stored.isBatch()
                     && stored.totalSize() == bytes
                     && stored.position() == position
@@ -370,7 +370,10 @@ final class SpanReader {
         }
         try {
             DeltaExpander deltas = scratch.deltas();
-            return deltas.loadBase(segment.file(), segment.begin()) && deltas.hasBase() ? 0 : CORRUPT;
+            return deltas.loadBase((dst, at) -> files.read(segment, dst, at, scratch.prefersMemory()), segment.begin())
+                            && deltas.hasBase()
+                    ? 0
+                    : CORRUPT;
         } catch (IOException e) {
             problem = e;
             isBaseUnreadable = true;

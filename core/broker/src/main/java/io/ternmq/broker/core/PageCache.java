@@ -6,9 +6,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
- * Estimates which part of the log is in the OS page cache, so that event loops never block on the disk. A record counts
- * as cached if it was written since startup and is near the end of the log. The maximum distance is one eighth of the
- * machine's memory size. Thread-safe.
+ * Estimates which part of the log could be in the OS page cache, which is what RocketMQ calls recent. Thread-safe.
  */
 public final class PageCache {
     private static final int SHARE_OF_MEMORY = 8;
@@ -25,11 +23,10 @@ public final class PageCache {
     private final LongSupplier endPosition;
     private final Readers readers;
     private final LongSupplier memoryBytes;
-    private final long startPosition;
     private final AtomicBoolean sizeRequested = new AtomicBoolean();
     private volatile long bytes = INITIAL_BYTES;
 
-    /** @param endPosition supplies the current end of the log; the log must have just been opened */
+    /** @param endPosition supplies the current end of the log */
     PageCache(LongSupplier endPosition, Readers readers) {
         this(endPosition, readers, PageCache::totalMemoryBytes);
     }
@@ -39,27 +36,17 @@ public final class PageCache {
         this.endPosition = endPosition;
         this.readers = readers;
         this.memoryBytes = memoryBytes;
-        this.startPosition = endPosition.getAsLong();
-    }
-
-    /** Returns whether the record at this position can probably be read without disk I/O. */
-    public boolean isCached(long position) {
-        return position >= startPosition && isNearEnd(position, 1);
     }
 
     /**
      * Returns whether the record at this position and everything after it could fit in memory, whether cached or not.
      */
     public boolean mayHold(long position) {
-        return isNearEnd(position, RECENT_SHARES);
-    }
-
-    private boolean isNearEnd(long position, int shares) {
         long behindEnd = endPosition.getAsLong() - position;
         if (behindEnd > INITIAL_BYTES && sizeRequested.compareAndSet(false, true)) {
             sizeRequested.set(readers.submit(scratch -> bytes = memoryBytes.getAsLong() / SHARE_OF_MEMORY));
         }
-        return behindEnd <= shares * bytes;
+        return behindEnd <= RECENT_SHARES * bytes;
     }
 
     /** Returns the memory size, or the limit inside a container. The first call spends about 50 ms loading classes. */

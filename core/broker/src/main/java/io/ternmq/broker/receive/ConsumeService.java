@@ -61,7 +61,7 @@ public final class ConsumeService {
         this.broker = broker;
         this.rules = rules;
         this.markerOutcomes = new MarkerOutcomes(broker.shard().reader());
-        this.recent = new RecentReads(broker.shard().queues(), broker.pageCache());
+        this.recent = new RecentReads(broker.shard().reader());
         this.guard = new ProgressGuard(broker);
         this.settlements = new SettlementService(broker.shard().leases(), guard);
         this.offsets = new Offsets(broker, rules, guard);

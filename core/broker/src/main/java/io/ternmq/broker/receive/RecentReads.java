@@ -1,12 +1,11 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.broker.core.PageCache;
+import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.IndexEntries;
-import io.ternmq.log.index.QueueIndex;
 
 /**
- * Estimates whether a read can be served from the page cache, and hence on an event loop, and how large it will be.
+ * Tells whether a read can be served from memory, and hence on an event loop, and estimates how large it will be.
  * Thread-safe: each event loop has separate state.
  */
 final class RecentReads {
@@ -15,19 +14,17 @@ final class RecentReads {
 
     private static final int COUNT_MAX = 1 << 16;
 
-    private final QueueIndex queues;
-    private final PageCache pageCache;
+    private final LogReader reader;
 
     @SuppressWarnings("ThreadLocalUsage") // one per event loop
     private final ThreadLocal<Buffers> buffers =
-            ThreadLocal.withInitial(() -> new Buffers(new ReadScratch(), new IndexEntries(1)));
+            ThreadLocal.withInitial(() -> new Buffers(ReadScratch.forEventLoop(), new IndexEntries(1)));
 
     /** Must not refer to the shard, because an event loop outlives each leadership. */
     private record Buffers(ReadScratch scratch, IndexEntries first) {}
 
-    RecentReads(QueueIndex queues, PageCache pageCache) {
-        this.queues = queues;
-        this.pageCache = pageCache;
+    RecentReads(LogReader reader) {
+        this.reader = reader;
     }
 
     Loop current() {
@@ -48,9 +45,9 @@ final class RecentReads {
             return scratch;
         }
 
-        /** Returns whether a read at this offset will probably not hit the disk. */
+        /** Returns whether a read at this offset needs no disk. */
         boolean isInMemory(int queueNo, long offset) {
-            return queues.copyUncommitted(queueNo, offset, 1, first) > 0 && pageCache.isCached(first.position(0));
+            return reader.isInMemory(queueNo, offset, first);
         }
 
         /** Estimates the size of {@code count} records from the record that {@link #isInMemory} looked up last. */

@@ -74,7 +74,7 @@ public interface Client {
 
     default void endWaiting() {}
 
-    /** Returns whether the event loop may read cached data itself. If not, reader threads perform all reads. */
+    /** Returns whether the event loop may read what is in memory itself. If not, reader threads perform all reads. */
     default boolean mayReadInline() {
         return true;
     }

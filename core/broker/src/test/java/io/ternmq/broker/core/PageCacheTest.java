@@ -16,32 +16,22 @@ class PageCacheTest {
     private final CompletableFuture<Long> memory = new CompletableFuture<>();
 
     @Test
-    void hasWhatWasWrittenSinceTheStartAndNotLongAgo() throws InterruptedException {
+    void holdsThreeEighthsOfTheMemoryOnceItIsKnown() throws InterruptedException {
         PageCache cache;
         try (var readers = new ReaderPool()) {
             cache = new PageCache(end::get, readers, this::memory);
             end.set(START + 3 * GIB);
 
-            assertThat(cache.isCached(end.get() - 1)).isTrue();
-            assertThat(cache.isCached(end.get() - GIB))
+            assertThat(cache.mayHold(end.get() - 1)).isTrue();
+            assertThat(cache.mayHold(end.get() - GIB))
                     .as("before the machine's memory is known")
                     .isFalse();
             memory.complete(16 * GIB);
             asked.await();
         } // which lets the question come to its end
 
-        assertThat(cache.isCached(end.get() - 2 * GIB)).isTrue();
-        assertThat(cache.isCached(end.get() - 2 * GIB - 1)).isFalse();
-    }
-
-    @Test
-    void dataFromBeforeTheStartIsNotAssumedCached() {
-        try (var readers = new ReaderPool()) {
-            PageCache cache = new PageCache(end::get, readers, this::memory);
-
-            assertThat(cache.isCached(START)).isTrue();
-            assertThat(cache.isCached(START - 1)).isFalse();
-        }
+        assertThat(cache.mayHold(end.get() - 6 * GIB)).isTrue();
+        assertThat(cache.mayHold(end.get() - 6 * GIB - 1)).isFalse();
     }
 
     private long memory() {

@@ -2,7 +2,6 @@ package io.ternmq.log.entry;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
-import io.ternmq.log.storage.StorageFile;
 import io.ternmq.protocol.message.BatchBase;
 import io.ternmq.protocol.message.DeltaRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
@@ -79,11 +78,16 @@ public final class DeltaExpander {
         return true;
     }
 
+    /** Reads from a position of the log, and returns the number of bytes read. */
+    public interface SegmentBytes {
+        int read(ByteBuffer dst, long position) throws IOException;
+    }
+
     /** Like {@link #loadBase(DirectBuffer, int)}, from the delta's segment. */
-    public boolean loadBase(StorageFile segment, long segmentBegin) throws IOException {
+    public boolean loadBase(SegmentBytes segment, long segmentBegin) throws IOException {
         int bytes = baseBytesMax();
         return basePosition >= segmentBegin
-                && segment.read(baseBytes.clear().limit(bytes), basePosition - segmentBegin) == bytes
+                && segment.read(baseBytes.clear().limit(bytes), basePosition) == bytes
                 && loadBase(baseView, 0);
     }
 

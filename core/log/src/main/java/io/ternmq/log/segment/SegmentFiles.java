@@ -6,6 +6,7 @@ import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;
 import io.ternmq.log.storage.StorageFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -21,6 +22,7 @@ public final class SegmentFiles implements AutoCloseable {
     private final LogDirectory directory;
     private final int segmentBytes;
     private final SpareSegment spare;
+    private final RecentBytes recent = new RecentBytes();
     private final List<Segment> retired = new ArrayList<>();
 
     /** Copy-on-write. */
@@ -52,6 +54,22 @@ public final class SegmentFiles implements AutoCloseable {
 
     public SpareSegment spare() {
         return spare;
+    }
+
+    public RecentBytes recent() {
+        return recent;
+    }
+
+    /**
+     * Reads from an acquired segment, like {@link StorageFile#read}.
+     *
+     * @param prefersMemory whether to try the {@link #recent} bytes first
+     */
+    public int read(Segment segment, ByteBuffer dst, long position, boolean prefersMemory) throws IOException {
+        int bytes = dst.remaining();
+        return prefersMemory && recent.read(dst, position)
+                ? bytes
+                : segment.file().read(dst, position - segment.begin());
     }
 
     public Segment[] all() {
@@ -95,7 +113,10 @@ public final class SegmentFiles implements AutoCloseable {
     private void appendRun(EntryBuilder entries, int begin, int end) throws IOException {
         if (end > begin) {
             Segment active = active();
-            active.append(entries.range(begin, end));
+            ByteBuffer run = entries.range(begin, end);
+            int index = run.position();
+            active.append(run);
+            recent.append(active.end() - (end - begin), run, index, end - begin);
             writtenPosition = active.end();
         }
     }
