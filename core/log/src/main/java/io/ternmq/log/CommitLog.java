@@ -364,7 +364,9 @@ public final class CommitLog implements AutoCloseable {
 
     /** Returns the current disk usage. Thread-safe; may block on disk I/O. */
     public DiskSpace diskSpace() {
-        return DiskSpace.of(directory);
+        DiskSpace space = DiskSpace.of(directory);
+        diskSpaceGuard.onMeasured(space.usableBytes());
+        return space;
     }
 
     /** Returns the size of the index and checkpoint files. Thread-safe; may block on disk I/O. */
@@ -702,6 +704,11 @@ public final class CommitLog implements AutoCloseable {
     /** Returns whether sends are rejected for lack of space. Thread-safe. */
     public boolean isDiskFull() {
         return diskSpaceGuard.rejectsSends(diskSpace().usableBytes());
+    }
+
+    /** Like {@link #isDiskFull}, as of the last look at the disk. Does not block. */
+    public boolean wasDiskFull() {
+        return diskSpaceGuard.rejectsSends();
     }
 
     /** Returns what this log, as a leader's, knows about the other replicas' disks. Thread-safe. */

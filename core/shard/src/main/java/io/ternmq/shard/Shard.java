@@ -69,6 +69,7 @@ public final class Shard implements AutoCloseable {
     private final AtomicBoolean closeBegun = new AtomicBoolean();
     private volatile boolean closing;
     private volatile boolean finished;
+
     private Shard(ShardLog opened, ShardLoop loop, Mailbox mailbox, Catalog catalog) {
         this.log = opened.log();
         this.loop = loop;
@@ -393,6 +394,11 @@ public final class Shard implements AutoCloseable {
                 loop.deadBytes(),
                 log.trimmedBytes(),
                 log.pinnedBytes());
+    }
+
+    /** Returns whether sends were rejected for lack of space, as of the last look at the disk. Does not block. */
+    public boolean wasDiskFull() {
+        return log.wasDiskFull();
     }
 
     /** Pins the committed log for a backup. Callable from any broker thread. */

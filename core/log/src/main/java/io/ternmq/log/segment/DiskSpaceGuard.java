@@ -47,6 +47,7 @@ public final class DiskSpaceGuard {
     private long refreshedMs = Long.MIN_VALUE;
     private long refreshedPosition;
     private long usableBytes;
+    private volatile long measuredBytes = Long.MAX_VALUE;
     private volatile long copyReserveBytes;
     private volatile boolean stalled;
 
@@ -109,6 +110,16 @@ public final class DiskSpaceGuard {
     /** Returns whether the last rejected send, or any other, would be rejected with this free space. Thread-safe. */
     public boolean rejectsSends(long freeBytes) {
         return stalled || full || freeBytes - rejectedBytes < reservedBytes() || !fitsQuorum(rejectedBytes, false);
+    }
+
+    /** Like {@link #rejectsSends(long)}, with the free space that was last measured. Thread-safe. */
+    public boolean rejectsSends() {
+        return rejectsSends(measuredBytes);
+    }
+
+    /** Thread-safe. */
+    public void onMeasured(long freeBytes) {
+        measuredBytes = freeBytes;
     }
 
     /** Like {@link #fits} for a client's messages, but records no rejection. */
@@ -241,7 +252,9 @@ public final class DiskSpaceGuard {
      */
     public long usableBytes() throws IOException {
         try {
-            return files.directory().usableBytes();
+            long bytes = files.directory().usableBytes();
+            onMeasured(bytes);
+            return bytes;
         } catch (NoSuchFileException gone) {
             throw logFailureLatch.fail("access to the log directory", gone);
         }

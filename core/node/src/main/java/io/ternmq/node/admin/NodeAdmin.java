@@ -32,7 +32,8 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
     public NodeAdmin(Node node, AdminSettings settings, AdminServices services) {
         this.node = node;
         this.threads = new AdminThreads("tern-admin", node.memory().limits());
-        this.monitoringThreads = new AdminThreads("tern-admin-monitoring", node.memory().limits());
+        this.monitoringThreads =
+                new AdminThreads("tern-admin-monitoring", node.memory().limits());
         this.healthThreads = new AdminThreads("tern-admin-health", node.memory().limits());
         this.settings = settings;
         this.hasMqtt = services.mqtt() != null;
@@ -68,7 +69,8 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
      */
     public void checkPeriodically(Runnable check) {
         node.internalCaller().callerLoop().later(PROBLEM_CHECK_MS, () -> {
-            var unused = monitoringThreads.submit(() -> {
+            var unused = monitoringThreads
+                    .submit(() -> {
                         check.run();
                         return true;
                     })
@@ -102,12 +104,15 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
 
     @Override
     public <T> CompletableFuture<T> submit(AdminLane lane, AdminCaller caller, Function<ServerAdmin, T> request) {
-        AdminThreads ofLane = switch (lane) {
+        return threads(lane).submit(() -> request.apply(as(caller)));
+    }
+
+    AdminThreads threads(AdminLane lane) {
+        return switch (lane) {
             case GENERAL -> threads;
             case MONITORING -> monitoringThreads;
             case HEALTH -> healthThreads;
         };
-        return ofLane.submit(() -> request.apply(as(caller)));
     }
 
     /** Returns the admin service for clients on the port of a shard that this node leads. */

@@ -145,6 +145,17 @@ public final class ShardPortAdmin {
                 .callAs(principal, service -> request.apply(new ShardDiagnostics(shard, service))));
     }
 
+    /** Clients' health checks begin with these statistics, so a shard that hangs still returns its status. */
+    public CompletableFuture<Map<String, String>> runtimeStats(Principal principal, long startedMs) {
+        return admin.threads(AdminLane.MONITORING)
+                .submit(() -> admin.problems()
+                        .unlessStalled(
+                                shard,
+                                principal,
+                                service -> new ShardDiagnostics(shard, service).runtimeStats(startedMs))
+                        .orElseGet(() -> ShardDiagnostics.status(shard)));
+    }
+
     /**
      * Runs a schedule request from the client library and returns the affected schedules, encoded. The library
      * represents a schedule as a string map.

@@ -29,7 +29,10 @@ public final class BrokerRequests {
         Map<String, String> identity = ShardDiagnostics.identity(
                 exchange.shard(), exchange.connection().principal());
         if (exchange.connection().principal().mayRead()) {
-            admin.queryDiagnostics(exchange, shard -> table(shard.runtimeStats(startedMs), identity));
+            AdminExchanges.then(
+                    exchange,
+                    admin.port().runtimeStats(exchange.connection().principal(), startedMs),
+                    stats -> exchange.succeed(table(stats, identity)));
         } else {
             exchange.succeed(table(ShardDiagnostics.status(exchange.shard()), identity));
         }

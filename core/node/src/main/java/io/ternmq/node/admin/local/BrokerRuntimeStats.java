@@ -54,9 +54,9 @@ final class BrokerRuntimeStats {
      */
     static Map<String, String> of(Broker broker, long startedMs, long oldestMs, int adminRequests) {
         BrokerRuntimeStats stats = new BrokerRuntimeStats(broker, startedMs);
+        stats.putStorage(); // first, because it measures the free space on which the status depends
         stats.putBroker(oldestMs);
         stats.putTraffic(broker.traffic());
-        stats.putStorage();
         stats.putQueues(adminRequests);
         Map<String, String> texts = new TreeMap<>();
         stats.table.forEach((name, value) -> texts.put(name, value.toString()));
@@ -74,7 +74,7 @@ final class BrokerRuntimeStats {
                 "logDamageCount",
                 Long.toString(shard.corruptionCount()),
                 "diskFull",
-                Boolean.toString(broker.space().isFull()),
+                Boolean.toString(broker.shard().wasDiskFull()),
                 "readOnlyReason",
                 broker.readOnlyReason() == null ? "" : "see the server log");
     }

@@ -133,11 +133,11 @@ public final class NodeProblems {
      * Runs a query that needs the shard's thread or files. Returns nothing once a shard turns out to hang, which the
      * caller must then report without further delay. Any shard counts, because they share the disk.
      */
-    <T> Optional<T> unlessStalled(LocalShard shard, Function<AdminService, T> query) {
+    public <T> Optional<T> unlessStalled(LocalShard shard, Principal principal, Function<AdminService, T> query) {
         if (stall(shard).isPresent()) {
             return Optional.empty();
         }
-        Future<T> running = shardQueries.submit(() -> shard.adminExecutor().callAs(Principal.OWNER, query));
+        Future<T> running = shardQueries.submit(() -> shard.adminExecutor().callAs(principal, query));
         Optional<T> result;
         do {
             result = DiskQuery.await(running, DiskQuery.WAIT_MS);

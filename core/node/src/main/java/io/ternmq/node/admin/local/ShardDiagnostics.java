@@ -100,7 +100,7 @@ public final class ShardDiagnostics {
                 : service.messages().index(topic, queueId, from, countMax);
     }
 
-    /** Returns the runtime statistics that say whether the broker works. Needs no role; callable from any thread. */
+    /** Returns the runtime statistics that say whether the broker works. Needs no role, and does not block. */
     public static Map<String, String> status(LocalShard shard) {
         return BrokerRuntimeStats.status(shard.broker());
     }

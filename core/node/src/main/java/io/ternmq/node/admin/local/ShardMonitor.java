@@ -21,6 +21,7 @@ import io.ternmq.broker.admin.ServerStats;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.admin.history.History;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.ShardSpace;
 import io.ternmq.shard.ShardStats;
@@ -71,7 +72,9 @@ final class ShardMonitor implements MonitorAdmin {
     public List<HealthProblem> problems() {
         ProblemList sample = admin.problems().sampleOf(shard);
         try {
-            admin.problems().unlessStalled(shard, owner -> sample(admin.withService(owner))).ifPresent(found -> sample.report("sample", found));
+            admin.problems()
+                    .unlessStalled(shard, Principal.OWNER, owner -> sample(admin.withService(owner)))
+                    .ifPresent(found -> sample.report("sample", found));
             sample.clear(ProblemKind.TASK_FAILED, shard.identity().brokerName());
         } catch (RejectedException | AdminException failure) {
             if (shard.broker().stats().stoppedReason() == null) { // a stopped shard is a problem of its own
@@ -149,7 +152,10 @@ final class ShardMonitor implements MonitorAdmin {
                 shard.node().router().count() == 1 && shard.broker().stats().stoppedReason() != null;
         return isOnlyShardStopped
                 ? BrokerSeries.ofUnwritable()
-                : admin.problems().unlessStalled(shard, owner -> new BrokerSeries(shard.broker()).read(monitoring)).orElseGet(BrokerSeries::ofUnwritable);
+                : admin.problems()
+                        .unlessStalled(
+                                shard, Principal.OWNER, owner -> new BrokerSeries(shard.broker()).read(monitoring))
+                        .orElseGet(BrokerSeries::ofUnwritable);
     }
 
     private List<MetricsSnapshot.Family> mqttMetrics() {

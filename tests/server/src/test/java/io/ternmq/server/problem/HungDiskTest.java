@@ -1,0 +1,209 @@
+package io.ternmq.server.problem;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.Message;
+import io.ternmq.TernMQ;
+import io.ternmq.server.ChildJvm;
+import io.ternmq.server.HttpApi;
+import io.ternmq.server.MqttPackets;
+import io.ternmq.server.PatientClient;
+import io.ternmq.server.Programs;
+import io.ternmq.server.ServerFixture;
+import io.ternmq.server.TernServer;
+import io.ternmq.server.problem.HangingDisk.Calls;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.agrona.concurrent.SystemEpochClock;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Runs a server on a {@link HangingDisk}. Every test also fails if an event loop has touched the data directory. */
+@Tag("slow")
+@Execution(ExecutionMode.SAME_THREAD)
+class HungDiskTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    /** More than any pool of the server has threads. */
+    private static final int CLIENT_COUNT = 6;
+
+    private static HangingDisk disk;
+    private static Process server;
+    private static HttpApi http;
+    private static TernMQ mq;
+    private static String kafka;
+    private static int mqttPort;
+
+    /** Writes its ports, moves its clock ahead by a second for each byte of its input, and ends with that input. */
+    static final class Server {
+        private Server() {}
+
+        public static void main(String[] args) throws IOException {
+            var aheadMs = new AtomicLong();
+            TernServer started = ServerFixture.start(
+                            Path.of(args[0]),
+                            () -> SystemEpochClock.INSTANCE.time() + aheadMs.get(),
+                            "grpc.enabled=false")
+                    .server();
+            System.out.println(started.brokerPort() + " " + started.httpPorts().get(0) + " " + started.kafkaPort() + " "
+                    + started.mqttPorts().get(0));
+            while (System.in.read() >= 0) {
+                aheadMs.addAndGet(1_000);
+            }
+            Runtime.getRuntime().halt(0);
+        }
+    }
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        Programs.assumeInstalled("gcc");
+        Path data = folder.toRealPath().resolve("data");
+        disk = new HangingDisk(folder.resolve("control"), data);
+        Path log = folder.resolve("server.log");
+        server = new ProcessBuilder(disk.around(
+                        ChildJvm.command("128m", ChildJvm.CLASS_PATH, Server.class.getName(), data.toString())))
+                .redirectError(log.toFile())
+                .start();
+        String line = new BufferedReader(new InputStreamReader(server.getInputStream(), US_ASCII)).readLine();
+        assertThat(line).as(Files.readString(log)).isNotNull();
+        String[] ports = line.split(" ", -1);
+        mq = PatientClient.open("tern://127.0.0.1:" + ports[0]);
+        http = new HttpApi(Integer.parseInt(ports[1]), "");
+        kafka = "127.0.0.1:" + ports[2];
+        mqttPort = Integer.parseInt(ports[3]);
+
+        for (int i = 0; i < Calls.values().length * CLIENT_COUNT; i++) {
+            http.text("POST", "topics/old/messages", "{\"body\": \"old\"}");
+        }
+        mq.send(Message.to("filler").body(new byte[2 << 20]));
+        assertThat(http.text("GET", "/metrics", "")).containsPattern("ternmq_writable\\{.*} 1");
+    }
+
+    @AfterEach
+    void noEventLoopHasTouchedTheDisk() throws IOException {
+        disk.repair();
+        assertThat(disk.callsOfEventLoops()).isEmpty();
+    }
+
+    @AfterAll
+    static void stop() throws InterruptedException {
+        if (server != null) {
+            try {
+                if (mq != null) {
+                    mq.close();
+                }
+            } finally {
+                server.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    @Test
+    void pacedClientsOfEachProtocolSendAndReceive() throws Exception {
+        Map<String, Object> settings = Map.of("bootstrap.servers", kafka);
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+                var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+                var device = new MqttPackets(mqttPort, (int) PATIENCE.toMillis())) {
+            device.send(MqttPackets.packet(0x10, "MQTT", 4, 0, 0, 0, "device"));
+            assertThat(device.answer().type()).isEqualTo(0x20);
+            device.send(MqttPackets.packet(0x82, 0, 1, "sensors/#", 0));
+            assertThat(device.answer().type()).isEqualTo(0x90);
+            var partition = new TopicPartition("events", 0);
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, 0);
+
+            for (int i = 1; i <= 5; i++) {
+                mq.send(Message.to("orders").body("by remoting"));
+                http.text("POST", "topics/orders/messages", "{\"body\": \"by HTTP\"}");
+                assertThat(http.text("POST", "groups/billing/take?topic=orders&wait=30s", ""))
+                        .contains("by ");
+
+                producer.send(new ProducerRecord<>("events", 0, null, "by Kafka"))
+                        .get();
+                assertThat(consumer.poll(PATIENCE)).hasSize(1);
+
+                device.send(MqttPackets.packet(0x32, "sensors/1", 0, i, "by MQTT"));
+                assertThat(List.of(device.answer().type(), device.answer().type()))
+                        .containsExactlyInAnyOrder(0x30, 0x40);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void healthAndMetricsNameTheStallWhileOtherClientsWait(Calls calls) throws Exception {
+        disk.hang(calls);
+        List<CompletableFuture<?>> waiting = new ArrayList<>();
+        for (int i = 0; i < CLIENT_COUNT; i++) {
+            waiting.add(begin("GET", "/api/v1/topics/old/messages"));
+            waiting.add(begin("POST", "/api/v1/groups/late/take?topic=old&max=1"));
+            if (calls != Calls.READS) {
+                waiting.add(begin("POST", "/api/v1/topics/sent/messages"));
+                waiting.add(begin("PUT", "/api/v1/topics/created-" + calls + i));
+                waiting.add(mq.sendAsync(Message.to("sent").body("waits")));
+            }
+        }
+        CompletableFuture<HttpResponse<String>> earlyScrape = begin("GET", "/metrics");
+
+        whileTimePasses(() -> assertThat(http.text("GET", "health", "")).contains("writes-stalled"));
+
+        assertThat(earlyScrape.get().statusCode()).isEqualTo(200);
+        assertThat(http.text("GET", "/metrics", ""))
+                .containsPattern("kind=\"writes-stalled\".*} [1-9]")
+                .containsPattern("ternmq_writable\\{.*} 0");
+        assertThat(http.text("GET", "problems", "")).contains("writes-stalled");
+        assertThat(http.text("GET", "/health/live", "")).contains("up");
+        assertThat(http.text("GET", "/health/ready", "")).contains("up");
+        assertThat(mq.admin().health().reasons()).anyMatch(reason -> reason.contains("has not ended"));
+
+        disk.repair();
+        assertThat(CompletableFuture.allOf(waiting.toArray(CompletableFuture[]::new)))
+                .succeedsWithin(PATIENCE);
+        await().atMost(PATIENCE).until(() -> !http.text("GET", "health", "").contains("writes-stalled"));
+    }
+
+    private static void whileTimePasses(ThrowingRunnable assertion) {
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            server.getOutputStream().write(new byte[3]);
+            server.getOutputStream().flush();
+            assertion.run();
+        });
+    }
+
+    private static CompletableFuture<HttpResponse<String>> begin(String method, String path) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + http.port() + path))
+                .timeout(PATIENCE)
+                .method(method, HttpRequest.BodyPublishers.ofString(method.equals("GET") ? "" : "{}"))
+                .build();
+        return http.client().sendAsync(request, HttpResponse.BodyHandlers.ofString());
+    }
+}
