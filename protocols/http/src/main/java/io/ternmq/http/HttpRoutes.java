@@ -67,6 +67,9 @@ final class HttpRoutes {
     /** Maximum body size for operations that need no authentication, such as login. */
     private static final int ANONYMOUS_BODY_BYTES_MAX = 16 * 1024;
 
+    /** The limit on waiting admin requests bounds these, so they need not wait for memory. */
+    private static final Set<String> MONITORING = Set.of(HttpCall.BASE + "/health", "/metrics");
+
     private static final Pattern PATH_PARAMETER = Pattern.compile("\\{(\\w+)}");
 
     private final Access access;
@@ -194,8 +197,9 @@ final class HttpRoutes {
                 new HttpCall(context, operation, admin, client, caller, new HttpCall.Incoming(origin, body, memory))
                         .run();
             };
-            if (operation.requiredRole() == RequiredRole.NOTHING && operation.body() == null) {
-                run.accept(new byte[0]); // health probes must succeed even when memory is exhausted
+            if (operation.body() == null
+                    && (operation.requiredRole() == RequiredRole.NOTHING || MONITORING.contains(operation.path()))) {
+                run.accept(new byte[0]); // they must succeed even when memory is exhausted, as by sends to a hung disk
             } else {
                 new BodyReader(context, memory, waitingForMemory, bytesMax, run).start();
             }

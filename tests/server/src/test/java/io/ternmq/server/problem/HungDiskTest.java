@@ -191,6 +191,31 @@ class HungDiskTest {
         await().atMost(PATIENCE).until(() -> !http.text("GET", "health", "").contains("writes-stalled"));
     }
 
+    @Test
+    void healthAndMetricsRespondWhileWaitingSendsHoldAllMemory() throws Exception {
+        disk.hang(Calls.FSYNCS);
+        List<CompletableFuture<?>> waiting = new ArrayList<>();
+        for (int bytes : new int[] {100_000, 10_000, 1}) {
+            String batch = "{\"messages\": [{\"body\": \"" + "x".repeat(bytes) + "\"}]}";
+            var rejected = new CompletableFuture<Integer>();
+            await().atMost(PATIENCE).pollInterval(Duration.ofMillis(2)).until(() -> {
+                waiting.add(begin("POST", "/api/v1/topics/filler/messages/batch", batch)
+                        .thenApply(response -> rejected.complete(response.statusCode())));
+                return rejected.isDone();
+            });
+            assertThat(rejected).isCompletedWithValue(429);
+        }
+
+        assertThat(http.send("GET", "health", "").statusCode()).isEqualTo(200);
+        whileTimePasses(() -> assertThat(http.text("GET", "health", "")).contains("writes-stalled"));
+        assertThat(http.text("GET", "/metrics", "")).contains("writes-stalled");
+
+        disk.repair();
+        CompletableFuture.allOf(waiting.toArray(CompletableFuture[]::new))
+                .exceptionally(closedOnRejection -> null)
+                .get();
+    }
+
     private static void whileTimePasses(ThrowingRunnable assertion) {
         await().atMost(PATIENCE).untilAsserted(() -> {
             server.getOutputStream().write(new byte[3]);
@@ -200,9 +225,13 @@ class HungDiskTest {
     }
 
     private static CompletableFuture<HttpResponse<String>> begin(String method, String path) {
+        return begin(method, path, method.equals("GET") ? "" : "{}");
+    }
+
+    private static CompletableFuture<HttpResponse<String>> begin(String method, String path, String body) {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + http.port() + path))
                 .timeout(PATIENCE)
-                .method(method, HttpRequest.BodyPublishers.ofString(method.equals("GET") ? "" : "{}"))
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .build();
         return http.client().sendAsync(request, HttpResponse.BodyHandlers.ofString());
     }
