@@ -29,7 +29,7 @@ class RecentBytesTest {
         random.nextBytes(log);
         assertThat(recent.offers(0)).isFalse();
         for (int end = 0; end < log.length - 2 * CAPACITY_BYTES; ) {
-            int length = 1 + random.nextInt(2 * CAPACITY_BYTES >> random.nextInt(12));
+            int length = 1 + random.nextInt((2 * CAPACITY_BYTES) >> random.nextInt(12));
             recent.append(end, ByteBuffer.wrap(log), end, length);
             end += length;
 

@@ -25,7 +25,7 @@ final class ParkedDiscards {
 
     /** Call once the session's end is stored. */
     void add(String clientId, ParkedSession session, DroppedMessages.Cause cause) {
-        long queuedCount = session.entries().size() - session.flight().size();
+        long queuedCount = (long) session.entries().size() - session.flight().size();
         long bytes = SessionParking.heapBytes(clientId, session.filters());
         if (waitingBytes + bytes > WAITING_BYTES_MAX) {
             context.dropped().report(clientId, queuedCount, cause);
