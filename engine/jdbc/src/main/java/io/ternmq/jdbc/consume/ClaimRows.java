@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,11 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 record ClaimRows(Dialect dialect) {
 
+    /** A claim raises the epoch by a random step, so that its owner never shares it with one that a failover has lost. */
+    private static final int EPOCH_STEP_MAX = 1 << 24;
+
     /**
      * The ownership of a partition.
      *
      * @param owner the owning process, if any
-     * @param epoch incremented on each change of owner and on each reset
+     * @param epoch raised on each change of owner and on each reset
      * @param done the committed offset
      */
     record Claim(Optional<String> owner, long epoch, long done) {}
@@ -48,10 +52,11 @@ record ClaimRows(Dialect dialect) {
     Claimed claim(Connection connection, int group, int part, long begin, String process) throws SQLException {
         put(connection, group, part, begin);
         dialect.mergeCheckpoint(connection, group, part);
-        String update = "UPDATE tern_claim SET owner = ?, epoch = epoch + 1 WHERE grp = ? AND part = ?"
+        String update = "UPDATE tern_claim SET owner = ?, epoch = epoch + ? WHERE grp = ? AND part = ?"
                 + " AND (owner IS NULL OR owner = ? OR NOT EXISTS (SELECT 1 FROM $present p WHERE p.id = owner"
                 + " AND p.until > $now))";
-        if (dialect.update(connection, update, process, group, part, process) == 0) {
+        int step = ThreadLocalRandom.current().nextInt(1, EPOCH_STEP_MAX);
+        if (dialect.update(connection, update, process, step, group, part, process) == 0) {
             return null;
         }
         String select =
