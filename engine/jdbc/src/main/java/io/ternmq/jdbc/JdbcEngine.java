@@ -165,7 +165,7 @@ public final class JdbcEngine implements Engine {
         this.topics = new JdbcTopics(checkpointing, dialect, settings.partitions());
         this.log = new LogTableReader(dialect);
         this.tail = new LogPoller(reading, log, topics, this::schedule, nanoTime, settings.poll());
-        this.appender = new Appender(appending, dialect, topics, log, wakeups, tail::wake, nanoTime);
+        this.appender = new Appender(appending, dialect, topics, log, wakeups, tail::wake, databaseClock, nanoTime);
         // for everything that also runs on the application's connections, which may be set to a tenant's schema
         Dialect qualified = dialect.qualifiedBy(database.schema().name());
         this.transactions = new TransactionBinding(new DatabaseIdentity(reading, dialect, database.url()));

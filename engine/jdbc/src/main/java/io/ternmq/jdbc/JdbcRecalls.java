@@ -140,9 +140,9 @@ record JdbcRecalls(
     }
 
     private Row probe(Connection connection, JdbcRecallHandle handle) throws SQLException {
-        String select = "SELECT seq FROM tern_waiting WHERE seq = ? AND half IS NULL FOR UPDATE NOWAIT";
+        String select = "SELECT seq FROM tern_waiting WHERE seq = ? AND id = ? AND half IS NULL FOR UPDATE NOWAIT";
         try {
-            return dialect.number(connection, select, handle.seq()).isPresent() ? Row.PRESENT : Row.ABSENT;
+            return dialect.number(connection, select, handle.seq(), handle.id()).isPresent() ? Row.PRESENT : Row.ABSENT;
         } catch (SQLException e) {
             if (SqlFailures.isLocked(e)) {
                 return Row.LOCKED;

@@ -265,11 +265,9 @@ record JdbcSends(
         String id = message.id();
         RouteMark route = route(part.partition(), message);
         if (delayMs <= 0) {
-            waiting.join(
-                    connection,
-                    part.id(),
-                    row,
-                    message.message().orderingGroup().isPresent() ? route.negated() : route);
+            boolean isNegated =
+                    message.message().orderingGroup().isPresent() || (route.column() != 0 && olderProcesses.isEmpty());
+            waiting.join(connection, part.id(), row, isNegated ? route.negated() : route);
             return new SendReceipt(id, part.partition(), -1, Optional.empty());
         }
         long dueMs = dueMs(message.message(), delayMs);

@@ -46,6 +46,7 @@ class LostAnswerTest {
                                         connection,
                                         part,
                                         new NewMessage(receipt.id(), sentMs, "{}", "paid".getBytes(UTF_8)),
+                                        Long.MAX_VALUE,
                                         () -> TimeUnit.MINUTES.toMillis(3));
                         return appendPosition == null ? -1L : appendPosition.first();
                     })

@@ -11,6 +11,7 @@ import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.DueMessage;
 import io.ternmq.jdbc.sql.MySqlDialect;
 import io.ternmq.jdbc.sql.TopicSize;
+import io.ternmq.jdbc.sql.WaitingKey;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -42,16 +43,18 @@ class MySqlMoveTest {
 
     private static List<DueMessage> insert(Connection connection, Dialect dialect, int firstSeq, int count)
             throws SQLException {
-        List<DueMessage> messages = IntStream.range(firstSeq, firstSeq + count)
-                .mapToObj(seq -> new DueMessage(seq, seq % PARTITIONS + 1, new TopicSize(1, PARTITIONS)))
-                .toList();
         dialect.update(
                 connection,
                 "INSERT INTO tern_waiting (seq, part, due, id, sent_at, props, body) VALUES "
-                        + messages.stream()
-                                .map(each -> "(%d, %d, 1, 'id', %1$d, '{}', '')".formatted(each.seq(), each.part()))
+                        + IntStream.range(firstSeq, firstSeq + count)
+                                .mapToObj(
+                                        seq -> "(%d, %d, 1, 'id', %1$d, '{}', '')".formatted(seq, seq % PARTITIONS + 1))
                                 .collect(Collectors.joining(", ")));
-        return messages;
+        return dialect.query(
+                connection,
+                "SELECT seq, " + dialect.waitingStamp("w") + ", part FROM tern_waiting w ORDER BY seq",
+                row -> new DueMessage(
+                        new WaitingKey(row.getLong(1), row.getLong(2)), row.getInt(3), new TopicSize(1, PARTITIONS)));
     }
 
     /** Counts the statements of procedures too. */
@@ -109,7 +112,10 @@ class MySqlMoveTest {
                 other.rollback();
             }
             assertThat(dialect.move(connection, 1, messages)).as("another log").isEqualTo(-1);
-            assertThat(dialect.move(connection, 0, List.of(new DueMessage(1, 2, new TopicSize(1, 4)))))
+            assertThat(dialect.move(
+                            connection,
+                            0,
+                            List.of(new DueMessage(messages.get(0).key(), 2, new TopicSize(1, 4)))))
                     .as("another partition count")
                     .isEqualTo(-1);
 

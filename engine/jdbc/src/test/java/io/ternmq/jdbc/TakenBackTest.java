@@ -12,6 +12,7 @@ import io.ternmq.jdbc.sql.DueMessage;
 import io.ternmq.jdbc.sql.MySqlDialect;
 import io.ternmq.jdbc.sql.PostgresDialect;
 import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.sql.WaitingKey;
 import java.sql.DriverManager;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +34,9 @@ class TakenBackTest {
             mq.admin().putTopic("news", 1);
             assertThat(mq.send(Message.to("news").body("first")).offset()).isZero();
             int moved = session.submit(
-                            "moving", connection -> dialect.move(connection, 0, List.of(new DueMessage(GONE, 1))))
+                            "moving",
+                            connection -> dialect.move(
+                                    connection, 0, List.of(new DueMessage(new WaitingKey(GONE, 0), 1, null))))
                     .join();
             assertThat(moved).isNotPositive();
             assertThat(mq.send(Message.to("news").body("second")).offset()).isOne();

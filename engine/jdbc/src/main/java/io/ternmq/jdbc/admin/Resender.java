@@ -10,8 +10,11 @@ import io.ternmq.admin.common.DeadLetterRules;
 import io.ternmq.admin.common.SearchRules;
 import io.ternmq.engine.Futures;
 import io.ternmq.engine.StaleRouteException;
+import io.ternmq.jdbc.consume.DeadLetterCopy;
 import io.ternmq.jdbc.message.MessageRows;
+import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.send.RouteMark;
+import io.ternmq.jdbc.sql.AppendPosition;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.SqlTransaction;
@@ -152,11 +155,12 @@ final class Resender {
         JdbcPartition part = context.await(context.parts().topics().getOrCreate(source))
                 .parts()
                 .get(0);
-        long offset = context.await(context.parts().appender().append(part.partition(), List.of(copy)))
-                .first();
+        AppendPosition stored = context.await(context.parts().appender().append(part.partition(), List.of(copy)));
         return context.sql()
                 .call(connection -> SqlTransaction.run(connection, open -> {
-                    ResolvedMarks.add(open, dialect, part.id(), offset);
+                    new DeadLetterCopy(part.id(), stored).requireNotLost(open, new LogTableReader(dialect));
+                    requireStored(open, dead);
+                    ResolvedMarks.add(open, dialect, part.id(), stored.first());
                     ResolvedMarks.add(open, dialect, dead.range().id(), dead.offset());
                     return true;
                 }));

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ClaimRows(Dialect dialect) {
 
-    /** A claim raises the epoch by a random step, so that its owner never shares it with one that a failover has lost. */
+    /** A claim raises the epoch by a random step, so that it does not repeat one that a failover has lost. */
     private static final int EPOCH_STEP_MAX = 1 << 24;
 
     /**

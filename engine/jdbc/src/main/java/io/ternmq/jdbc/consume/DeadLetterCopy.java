@@ -6,10 +6,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /** Where a dead letter was stored. Its original may be acknowledged only by a database that still has it. */
-record DeadLetterCopy(int part, AppendPosition position) {
+public record DeadLetterCopy(int part, AppendPosition position) {
 
     /** @throws io.ternmq.LeaseLostException if a failover has lost the dead letter */
-    void requireNotLost(Connection connection, LogTableReader log) throws SQLException {
+    public void requireNotLost(Connection connection, LogTableReader log) throws SQLException {
         log.requireNotLost(connection, part, position.first(), storedMs -> storedMs == position.storedMs());
     }
 }

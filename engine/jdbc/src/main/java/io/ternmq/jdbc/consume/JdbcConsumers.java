@@ -163,11 +163,11 @@ public final class JdbcConsumers implements AutoCloseable {
     }
 
     /** Stores a dead letter of a message that no member has received. */
-    public CompletableFuture<Void> deadLetter(MessageRow row, JdbcPartition part, String group, String reason) {
+    public CompletableFuture<DeadLetterCopy> deadLetter(
+            MessageRow row, JdbcPartition part, String group, String reason) {
         return jdbcTopics
                 .getOrCreateGroup(group)
-                .thenCompose(found -> failed.deadLetter(row.message(part, 1, found.id()), found, reason))
-                .thenAccept(copy -> {});
+                .thenCompose(found -> failed.deadLetter(row.message(part, 1, found.id()), found, reason));
     }
 
     /** Completes once the progress of this process's consumers is stored. */

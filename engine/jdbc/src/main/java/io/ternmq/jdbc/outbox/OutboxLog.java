@@ -73,8 +73,8 @@ record OutboxLog(Dialect dialect, JdbcTopics topics, JdbcConsumers consumers) {
     /** Copies the oldest messages of a partition that are not done, and marks them as done. */
     void copyBack(Connection connection, JdbcPartition part) throws SQLException {
         int group = topics.loadOrCreateGroup(connection, group(part)).id();
-        long end = part.end(connection, dialect);
         SqlTransaction.run(connection, open -> {
+            long end = part.end(open, dialect);
             GroupPosition position = dialect.first(
                             open,
                             "SELECT done, open FROM $progress WHERE grp = ? AND part = ?",

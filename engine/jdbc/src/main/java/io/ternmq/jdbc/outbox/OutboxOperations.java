@@ -9,6 +9,11 @@ import io.ternmq.OutboxMessages;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.admin.ResolvedMarks;
+import io.ternmq.jdbc.consume.DeadLetterCopy;
+import io.ternmq.jdbc.read.LogTableReader;
+import io.ternmq.jdbc.sql.AppendPosition;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.SqlTransaction;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -112,12 +117,21 @@ record OutboxOperations(
     private boolean resolve(String topic, DeadLetter letter) {
         return tables.query(connection -> {
             var parts = tables.rows.partitions(connection, List.of(admin().deadLetterTopic(topic)));
-            return !parts.isEmpty()
-                    && ResolvedMarks.add(
-                            connection,
-                            tables.parts.dialect(),
-                            parts.get(0).id(),
-                            letter.message().offset());
+            if (parts.isEmpty()) {
+                return false;
+            }
+            Dialect dialect = tables.parts.dialect();
+            int part = parts.get(0).id();
+            ReceivedMessage message = letter.message();
+            return SqlTransaction.run(connection, open -> {
+                // The mark of a dead letter that a failover has lost would resolve the next one at that offset.
+                new DeadLetterCopy(
+                                part,
+                                new AppendPosition(
+                                        message.offset(), message.storedAt().toEpochMilli()))
+                        .requireNotLost(open, new LogTableReader(dialect));
+                return ResolvedMarks.add(open, dialect, part, message.offset());
+            });
         });
     }
 

@@ -3,9 +3,12 @@ package io.ternmq.jdbc.outbox;
 import io.ternmq.Lag;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.jdbc.send.SendOrder;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.SqlTransaction;
+import io.ternmq.jdbc.sql.Statements.RowReader;
+import io.ternmq.jdbc.sql.WaitingKey;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -15,11 +18,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * the target has its message. There is no cursor, so a row that commits late is simply read later. Immutable; runs on
  * the thread that holds the connection.
  */
-record OutboxRows(Dialect dialect) {
+record OutboxRows(Dialect dialect, LongSupplier nanoTime) {
 
     /**
      * The value of {@code half} in a row that only the relay may touch: a delayed message that can no longer be
@@ -57,7 +62,12 @@ record OutboxRows(Dialect dialect) {
     private static final long CLOCK_DRIFT_MS = 5_000;
 
     /** @param isCancellable whether it is a delayed message that is not taken yet */
-    record Row(long seq, int part, long dueMs, boolean isTaken, boolean isCancellable, MessageRow message) {}
+    record Row(WaitingKey key, int part, long dueMs, boolean isTaken, boolean isCancellable, MessageRow message) {
+
+        long seq() {
+            return key.seq();
+        }
+    }
 
     /**
      * @param isLast whether it has all rows that were due
@@ -67,23 +77,37 @@ record OutboxRows(Dialect dialect) {
 
     /** A row whose content is null if it is large. */
     private record Found(
-            long seq,
+            WaitingKey key,
             int part,
             long dueMs,
             boolean isTaken,
             int asked,
             long bytes,
-            @Nullable MessageRow message) {
+            long scanMs,
+            @Nullable MessageRow message)
+            implements SendOrder.Ordered {
+
+        @Override
+        public long seq() {
+            return key.seq();
+        }
+
+        @Override
+        public boolean isImmediate() {
+            return asked < 0;
+        }
+
         static Found read(ResultSet row, long inlineBytesMax) throws SQLException {
             long dueMs = row.getLong(2);
             long bytes = row.getLong(10);
             return new Found(
-                    row.getLong(3),
+                    new WaitingKey(row.getLong(3), row.getLong(11)),
                     row.getInt(1),
                     dueMs,
                     row.getString(8) != null || dueMs == FIRST_DUE_MS,
                     row.getInt(9),
                     bytes,
+                    row.getLong(12),
                     bytes > inlineBytesMax ? null : MessageRow.readWaiting(row));
         }
     }
@@ -102,34 +126,62 @@ record OutboxRows(Dialect dialect) {
     }
 
     /**
-     * Reads the oldest due rows.
+     * Reads the oldest due rows, in the order of their sends.
      *
      * @param parts at least one
      * @param skipped the target's topics whose messages stay
      * @param without the keys of rows to leave out. A cursor would also skip a row that has committed late between them
      */
-    Page page(Connection connection, List<JdbcPartition> parts, Collection<String> skipped, long[] without, int rowsMax)
+    Page page(
+            Connection connection,
+            List<JdbcPartition> parts,
+            Collection<String> skipped,
+            List<WaitingKey> without,
+            int rowsMax,
+            SendOrder order)
             throws SQLException {
         long inlineBytesMax = PAGE_BYTES_MAX / rowsMax;
         List<Object> values = new ArrayList<>(List.of(inlineBytesMax, inlineBytesMax));
         values.addAll(List.of(topicFields(skipped)));
         String ifSmall = "CASE WHEN " + SIZE + " <= ? THEN ";
         var select = new StringBuilder("SELECT part, due, seq, id, sent_at, " + ifSmall + "props END, " + ifSmall
-                + "body END, half, asked, " + SIZE + dueRows(parts, skipped, "(SELECT $now)"));
+                + "body END, half, asked, " + SIZE + ", " + dialect.waitingStamp("w") + ", (SELECT $now)"
+                + dueRows(parts, skipped, "(SELECT $now)"));
+        // Numbers are cheap to compare, and none of them is reused while the row with the highest one exists.
+        WaitingKey highest =
+                without.stream().max(Comparator.comparingLong(WaitingKey::seq)).orElse(new WaitingKey(0, 0));
+        select.append(" AND (NOT EXISTS (" + selectByKey() + ") OR TRUE");
+        values.addAll(List.of(highest.seq(), highest.stamp()));
         if (dialect.isMySql()) {
             // The sum keeps the planner from making index ranges of the keys.
-            KeySlice.split(without)
+            KeySlice.split(WaitingKey.seqs(without))
                     .forEach(slice -> select.append(" AND 0 + seq NOT ").append(slice.predicate()));
         } else {
             select.append(" AND seq NOT IN (SELECT unnest(?::bigint[]))");
-            values.add(array(without));
+            values.add(array(WaitingKey.seqs(without)));
         }
         values.add(rowsMax);
-        List<Found> found = dialect.queryBodies(
+        var scope = new SendOrder.Scope(
+                relayedRows(parts, skipped),
+                List.of(topicFields(skipped)),
+                without.stream().map(WaitingKey::seq).toList());
+        order.release(connection, scope);
+        long beganNanos = nanoTime.getAsLong();
+        List<Found> all = dialect.queryBodies(
                 connection,
-                select + " ORDER BY due, seq LIMIT ?",
+                select + ") ORDER BY due, seq LIMIT ?",
                 row -> Found.read(row, inlineBytesMax),
                 values.toArray());
+        Set<WaitingKey> leftOut = new HashSet<>(without);
+        List<Found> fresh =
+                all.stream().filter(each -> !leftOut.contains(each.key())).toList();
+        List<Found> found = fresh.isEmpty()
+                ? fresh
+                : order.arrange(
+                        connection,
+                        fresh,
+                        new SendOrder.Reading(fresh.get(0).scanMs(), beganNanos, nanoTime.getAsLong()),
+                        scope);
         int count = 0;
         long bytes = 0;
         while (count < found.size() && (count == 0 || bytes + found.get(count).bytes() <= PAGE_BYTES_MAX)) {
@@ -137,8 +189,16 @@ record OutboxRows(Dialect dialect) {
         }
         long fitting = bytes == 0 ? PAGE_ROWS_MAX : 2 + count * PAGE_BYTES_PLANNED / bytes;
         return new Page(
-                withContent(connection, found.subList(0, count)), count == found.size() && count < rowsMax, (int)
+                withContent(connection, found.subList(0, count)), count == fresh.size() && all.size() < rowsMax, (int)
                         Math.min(PAGE_ROWS_MAX, fitting));
+    }
+
+    private String selectByKey() {
+        return "SELECT 1 FROM tern_waiting k WHERE k.seq = ? AND " + dialect.waitingStamp("k") + " = ?";
+    }
+
+    boolean exists(Connection connection, WaitingKey key) throws SQLException {
+        return dialect.number(connection, selectByKey(), key.seq(), key.stamp()).isPresent();
     }
 
     /** Returns the parameter for a list of keys on PostgreSQL, with which a statement's text stays the same. */
@@ -146,40 +206,46 @@ record OutboxRows(Dialect dialect) {
         return Arrays.toString(seqs).replace('[', '{').replace(']', '}');
     }
 
-    /** Omits a large row that has gone meanwhile, because it was cancelled or moved to the log. */
+    /** Omits a large row that has gone meanwhile, because it was cancelled, moved to the log, or lost. */
     private List<Row> withContent(Connection connection, List<Found> found) throws SQLException {
         List<Long> large = found.stream()
                 .filter(each -> each.message() == null)
                 .map(Found::seq)
                 .toList();
-        Map<Long, MessageRow> contents = large.isEmpty() ? Map.of() : contents(connection, large);
+        Map<WaitingKey, MessageRow> contents = large.isEmpty() ? Map.of() : contents(connection, large);
         List<Row> rows = new ArrayList<>(found.size());
         for (Found each : found) {
-            MessageRow message = each.message() != null ? each.message() : contents.get(each.seq());
+            MessageRow message = each.message() != null ? each.message() : contents.get(each.key());
             if (message != null) {
-                // Only a joined send without a delay has a negative RouteMark.
-                boolean isCancellable = !each.isTaken() && each.asked() >= 0;
-                rows.add(new Row(each.seq(), each.part(), each.dueMs(), each.isTaken(), isCancellable, message));
+                boolean isCancellable = !each.isTaken() && !each.isImmediate();
+                rows.add(new Row(each.key(), each.part(), each.dueMs(), each.isTaken(), isCancellable, message));
             }
         }
         return rows;
     }
 
-    private Map<Long, MessageRow> contents(Connection connection, List<Long> seqs) throws SQLException {
-        String select = "SELECT part, due, seq, id, sent_at, props, body FROM tern_waiting WHERE ";
-        List<MessageRow> found = dialect.isMySql()
-                ? dialect.query(connection, select + seqIn(seqs), MessageRow::readWaiting)
+    private Map<WaitingKey, MessageRow> contents(Connection connection, List<Long> seqs) throws SQLException {
+        String select = "SELECT " + dialect.waitingStamp("w") + ", due, seq, id, sent_at, props, body"
+                + " FROM tern_waiting w WHERE ";
+        RowReader<Map.Entry<WaitingKey, MessageRow>> content =
+                row -> Map.entry(new WaitingKey(row.getLong(3), row.getLong(1)), MessageRow.readWaiting(row));
+        List<Map.Entry<WaitingKey, MessageRow>> found = dialect.isMySql()
+                ? dialect.query(connection, select + seqIn(seqs), content)
                 : dialect.queryBodies(
                         connection,
                         select + "seq = ANY (?::bigint[])",
-                        MessageRow::readWaiting,
+                        content,
                         array(seqs.stream().mapToLong(seq -> seq).toArray()));
-        return found.stream().collect(Collectors.toMap(MessageRow::pos, message -> message));
+        return found.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     private String dueRows(List<JdbcPartition> parts, Collection<String> skipped, String untilMs) {
-        return " FROM tern_waiting" + (dialect.isMySql() ? " FORCE INDEX (tern_waiting_due)" : "") + " WHERE due <= "
-                + untilMs + " AND part IN (" + ids(parts) + ") AND " + IS_OF_OUTBOX
+        return " FROM tern_waiting w" + (dialect.isMySql() ? " FORCE INDEX (tern_waiting_due)" : "") + " WHERE due <= "
+                + untilMs + " AND " + relayedRows(parts, skipped);
+    }
+
+    private static String relayedRows(List<JdbcPartition> parts, Collection<String> skipped) {
+        return "part IN (" + ids(parts) + ") AND " + IS_OF_OUTBOX
                 + " AND POSITION(? IN props) = 0".repeat(skipped.size());
     }
 
@@ -227,9 +293,15 @@ record OutboxRows(Dialect dialect) {
             return page;
         }
         Set<Long> taken = SqlTransaction.run(connection, open -> {
-            String select = "SELECT seq FROM tern_waiting" + (dialect.isMySql() ? " FORCE INDEX (PRIMARY)" : "")
-                    + " WHERE " + seqIn(delayed.keySet()) + " AND due <= $now FOR UPDATE SKIP LOCKED";
-            Set<Long> locked = new HashSet<>(dialect.query(open, select, row -> row.getLong(1)));
+            String select = "SELECT seq, " + dialect.waitingStamp("w") + " FROM tern_waiting w"
+                    + (dialect.isMySql() ? " FORCE INDEX (PRIMARY)" : "") + " WHERE " + seqIn(delayed.keySet())
+                    + " AND due <= $now FOR UPDATE SKIP LOCKED";
+            Set<WaitingKey> found =
+                    Set.copyOf(dialect.query(open, select, row -> new WaitingKey(row.getLong(1), row.getLong(2))));
+            Set<Long> locked = delayed.values().stream()
+                    .filter(row -> found.contains(row.key()))
+                    .map(Row::seq)
+                    .collect(Collectors.toSet());
             if (!locked.isEmpty()) {
                 dialect.update(open, "UPDATE tern_waiting SET half = '" + TAKEN + "' WHERE " + seqIn(locked));
                 String marks = delayed.values().stream()
@@ -261,7 +333,7 @@ record OutboxRows(Dialect dialect) {
                 dialect.update(
                         connection,
                         "UPDATE tern_waiting" + (dialect.isMySql() ? " FORCE INDEX (PRIMARY)" : "")
-                                + " SET half = NULL WHERE " + seqIn(seqs));
+                                + " SET half = NULL WHERE half = '" + TAKEN + "' AND " + seqIn(seqs));
             }
         } while (seqs.size() == PAGE_ROWS_MAX);
     }
@@ -302,32 +374,42 @@ record OutboxRows(Dialect dialect) {
     }
 
     /**
-     * Returns false if a row is locked, or has gone to the log.
+     * Returns false if a row is locked, has gone to the log, or was lost in a failover.
      *
      * @param isInKeyOrder whether each ordering key's rows were sent in the order of {@code seq}. Only then may several
      *     statements delete them, because a crash in between must not leave a key's earlier rows without its later ones
      */
-    boolean delete(Connection connection, long[] seqs, boolean isInKeyOrder) throws SQLException {
+    boolean delete(Connection connection, List<WaitingKey> keys, boolean isInKeyOrder) throws SQLException {
         if (!dialect.isMySql() || !isInKeyOrder) {
-            return dialect.deleteWaiting(connection, seqs) == seqs.length;
+            return dialect.deleteWaiting(connection, keys) == keys.size();
         }
+        List<WaitingKey> sorted =
+                keys.stream().sorted(Comparator.comparingLong(WaitingKey::seq)).toList();
         int deleted = 0;
-        for (KeySlice slice : KeySlice.split(seqs)) {
-            deleted += slice.isRange() && isUnlocked(connection, slice)
-                    ? dialect.update(
-                            connection,
-                            "DELETE w FROM tern_waiting w FORCE INDEX (PRIMARY) WHERE seq " + slice.predicate())
-                    : dialect.deleteWaiting(connection, slice.seqs());
+        int from = 0;
+        for (KeySlice slice : KeySlice.split(WaitingKey.seqs(sorted))) {
+            int to = from + slice.seqs().length;
+            int count = slice.isRange() ? deleteRange(connection, slice, sorted.subList(from, to + 1)) : 0;
+            deleted += count > 0 ? count : dialect.deleteWaiting(connection, sorted.subList(from, to));
+            from = to;
         }
-        return deleted == seqs.length;
+        return deleted == keys.size();
     }
 
-    /** Includes the row after the range, because InnoDB's DELETE would wait for its lock too. */
-    private boolean isUnlocked(Connection connection, KeySlice range) throws SQLException {
-        String select = "SELECT count(*) FROM tern_waiting FORCE INDEX (PRIMARY) WHERE seq BETWEEN ? AND ?"
+    /**
+     * Deletes all rows of a range on MySQL, or none if one of them is locked, gone or replaced.
+     *
+     * @param keys include the row after the range, because InnoDB's DELETE would wait for its lock too
+     */
+    private int deleteRange(Connection connection, KeySlice range, List<WaitingKey> keys) throws SQLException {
+        String unlocked = "SELECT SUM(" + dialect.waitingStamp("l") + ") AS stamps FROM tern_waiting l"
+                + " FORCE INDEX (PRIMARY) WHERE l.seq BETWEEN " + range.first() + " AND " + (range.last() + 1)
                 + " FOR UPDATE SKIP LOCKED";
-        return dialect.number(connection, select, range.first(), range.last() + 1)
-                        .orElseThrow()
-                == range.seqs().length + 1L;
+        return dialect.update(
+                connection,
+                "DELETE w FROM (" + unlocked + ") u STRAIGHT_JOIN tern_waiting w FORCE INDEX (PRIMARY)"
+                        + " WHERE u.stamps = "
+                        + keys.stream().mapToLong(WaitingKey::stamp).sum()
+                        + " AND w.seq " + range.predicate());
     }
 }

@@ -45,7 +45,7 @@ public final class OutboxTables {
     public OutboxTables(OutboxParts parts, Admin admin) {
         this.parts = parts;
         this.admin = admin;
-        this.rows = new OutboxRows(parts.dialect());
+        this.rows = new OutboxRows(parts.dialect(), parts.nanoTime());
         this.log = new OutboxLog(parts.dialect(), parts.topics(), parts.consumers());
     }
 

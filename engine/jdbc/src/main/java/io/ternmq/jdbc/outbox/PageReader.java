@@ -3,6 +3,8 @@ package io.ternmq.jdbc.outbox;
 import io.ternmq.jdbc.outbox.OutboxRows.Page;
 import io.ternmq.jdbc.outbox.OutboxRows.Row;
 import io.ternmq.jdbc.outbox.PageRelay.Result;
+import io.ternmq.jdbc.send.SendOrder;
+import io.ternmq.jdbc.sql.WaitingKey;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,6 +20,8 @@ final class PageReader {
     private static final long LOG_CHECK_NANOS = Duration.ofMillis(500).toNanos();
 
     private final OutboxStore store;
+    private final SendOrder order;
+    private @Nullable Selection lastSelection;
     private int pageRows = OutboxRows.PAGE_ROWS_MAX;
     private long logDueNanos;
 
@@ -34,6 +38,7 @@ final class PageReader {
 
     PageReader(OutboxStore store) {
         this.store = store;
+        this.order = new SendOrder(store.parts.dialect(), store.parts.nanoTime(), connection -> true);
         this.logDueNanos = store.parts.nanoTime().getAsLong();
     }
 
@@ -42,15 +47,20 @@ final class PageReader {
      * @param isAhead whether a page is still being sent. Nothing is then copied from the log, because the copies would
      *     overtake that page if its send failed
      */
-    CompletableFuture<Read> start(Selection selection, long[] without, boolean isAhead) {
+    CompletableFuture<Read> start(Selection selection, List<WaitingKey> without, boolean isAhead) {
         return store.parts
                 .relaying()
                 .submit("relaying the outbox", connection -> read(connection, selection, without, isAhead));
     }
 
     /** Looks at the log after the page is read, because an earlier message may move there at any time. */
-    private Read read(Connection connection, Selection selection, long[] without, boolean isAhead) throws SQLException {
-        Page page = store.rows.page(connection, selection.parts(), selection.skipped(), without, pageRows);
+    private Read read(Connection connection, Selection selection, List<WaitingKey> without, boolean isAhead)
+            throws SQLException {
+        if (!selection.equals(lastSelection)) {
+            lastSelection = selection;
+            order.reset();
+        }
+        Page page = store.rows.page(connection, selection.parts(), selection.skipped(), without, pageRows, order);
         pageRows = page.nextRowsMax();
         if (page.rows().isEmpty() && !isLogDue()) {
             return new Read(Result.IDLE, List.of());

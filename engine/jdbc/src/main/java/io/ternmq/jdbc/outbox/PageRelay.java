@@ -1,10 +1,13 @@
 package io.ternmq.jdbc.outbox;
 
 import io.ternmq.TernMQ;
+import io.ternmq.jdbc.consume.DeadLetterCopy;
 import io.ternmq.jdbc.outbox.OutboxRows.Row;
 import io.ternmq.jdbc.outbox.PageReader.Read;
 import io.ternmq.jdbc.outbox.PageReader.Selection;
+import io.ternmq.jdbc.outbox.RelayedRows.Relayed;
 import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.sql.WaitingKey;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.send.EngineProducer;
@@ -18,7 +21,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -118,12 +120,13 @@ final class PageRelay {
         return Awaiting.get(
                 started != null && started.selection().equals(selection)
                         ? started.read()
-                        : reader.start(selection, relayed.deleting().toArray(), false));
+                        : reader.start(selection, relayed.deleting(), false));
     }
 
     private ReadAhead readAfter(List<Row> page, Selection selection) {
-        LongStream without = LongStream.concat(relayed.deleting(), page.stream().mapToLong(Row::seq));
-        return new ReadAhead(selection, reader.start(selection, without.toArray(), true));
+        List<WaitingKey> without = new ArrayList<>(relayed.deleting());
+        page.forEach(row -> without.add(row.key()));
+        return new ReadAhead(selection, reader.start(selection, without, true));
     }
 
     /** A topic waits no more once it has had its turn without a failure, or has no messages left. */
@@ -146,23 +149,22 @@ final class PageRelay {
 
     /** Returns false if the page has only relayed messages, whose rows are still locked. */
     private boolean send(List<Row> page, Selection selection) {
-        List<Row> done = new ArrayList<>();
+        List<Relayed> done = new ArrayList<>();
         List<Row> fresh = new ArrayList<>();
-        page.forEach(row -> (relayed.remove(row) ? done : fresh).add(row));
+        page.forEach(row -> relayed.remove(row).ifPresentOrElse(done::add, () -> fresh.add(row)));
         boolean overlaps = fresh.size() >= OVERLAPPED_ROWS_MIN;
         ReadAhead next = overlaps ? readAfter(page, selection) : null;
         long beganNanos = store.parts.nanoTime().getAsLong();
         OutboxForwarder forwarder =
                 new OutboxForwarder(topic -> waiting.containsKey(topic) ? impatient : target, loginCheck);
         forwarder.forward(fresh);
-        done.addAll(forwarder.sent);
+        forwarder.sent.forEach(row -> done.add(new Relayed(row, Optional.empty())));
         try {
             if (!forwarder.rejected.isEmpty() || !forwarder.failedTopics.isEmpty()) {
                 loginCheck.run(); // if it fails, neither the messages nor their topics are to blame
             }
             for (OutboxForwarder.Rejection each : forwarder.rejected) {
-                deadLetter(each, selection.parts());
-                done.add(each.row());
+                done.add(new Relayed(each.row(), Optional.of(deadLetter(each, selection.parts()))));
             }
         } finally {
             relayed.startDeleting(done);
@@ -172,19 +174,21 @@ final class PageRelay {
         return overlaps || relayed.awaitDeletion() || !fresh.isEmpty();
     }
 
-    private void deadLetter(OutboxForwarder.Rejection rejection, List<JdbcPartition> parts) {
+    private DeadLetterCopy deadLetter(OutboxForwarder.Rejection rejection, List<JdbcPartition> parts) {
         Row row = rejection.row();
         JdbcPartition part = parts.stream()
                 .filter(each -> each.id() == row.part())
                 .findFirst()
                 .orElseThrow();
         String group = OutboxLog.group(part);
-        Awaiting.get(store.parts.consumers().deadLetter(row.message(), part, group, rejection.reason()));
+        DeadLetterCopy copy =
+                Awaiting.get(store.parts.consumers().deadLetter(row.message(), part, group, rejection.reason()));
         LOG.warn(
                 "The outbox's message {} for the topic '{}' was rejected, and waits to be retried or cancelled: {}",
                 row.message().id(),
                 OutboxEnvelopes.topic(row.message()).orElse(""),
                 rejection.reason());
+        return copy;
     }
 
     private void pause(Map<String, String> causes, long beganNanos) {

@@ -7,6 +7,7 @@ import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.sql.AppendPosition;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
+import io.ternmq.jdbc.sql.Statements.RowReader;
 import io.ternmq.jdbc.topic.FenceRows;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.Span;
@@ -156,35 +157,26 @@ public final class LogTableReader {
             if (!isNext || heapBytes >= heapBytesMax || (bytes > BODIES_BYTES_MAX && !rows.isEmpty())) {
                 break;
             }
-            byte[] body = each.body();
-            if (body == null) {
-                String select = "SELECT body FROM " + range.table() + " WHERE part = ? AND pos = ?";
-                body = dialect.first(
-                                connection,
-                                select,
-                                row -> row.getBytes(1),
-                                range.part().id(),
-                                each.pos())
-                        .orElse(null);
-            }
-            String props = each.props();
-            if (props == null) {
-                String select = "SELECT props FROM " + range.table() + " WHERE part = ? AND pos = ?";
-                props = dialect.first(
-                                connection,
-                                select,
-                                row -> row.getString(1),
-                                range.part().id(),
-                                each.pos())
-                        .orElse(null);
-            }
-            if (body == null || props == null) { // the log table that held this row was just emptied
+            byte[] body =
+                    each.body() != null ? each.body() : column(connection, range, each, "body", row -> row.getBytes(1));
+            String props = each.props() != null
+                    ? each.props()
+                    : column(connection, range, each, "props", row -> row.getString(1));
+            if (body == null || props == null) { // the log table was just emptied, or a failover has lost the row
                 break;
             }
             rows.add(MessageRow.of(each.pos(), each.id(), each.sentMs(), each.storedMs(), props, body));
             heapBytes += rows.get(rows.size() - 1).heapBytes();
         }
         return rows;
+    }
+
+    private <T> @Nullable T column(Connection connection, FetchRange range, Found row, String name, RowReader<T> reader)
+            throws SQLException {
+        String select = "SELECT " + name + " FROM " + range.table()
+                + " WHERE part = ? AND pos = ? AND sent_at = ? AND stored_at = ?";
+        return dialect.first(connection, select, reader, range.part().id(), row.pos(), row.sentMs(), row.storedMs())
+                .orElse(null);
     }
 
     /**
@@ -277,18 +269,20 @@ public final class LogTableReader {
      * Finds a message whose send had an unknown outcome. First blocks until every transaction that could still store
      * the message has ended. This can take long, for example while a full disk delays a commit.
      *
+     * @param sentMs a lower bound on the time of the send, by the clock of the primary that has received it
      * @param sentAgoMs an upper bound on the time since the send; evaluated after those transactions have ended
      * @return the message's position, or null if it was not stored
      */
     public @Nullable AppendPosition find(
-            Connection connection, JdbcPartition part, NewMessage message, LongSupplier sentAgoMs) throws SQLException {
+            Connection connection, JdbcPartition part, NewMessage message, long sentMs, LongSupplier sentAgoMs)
+            throws SQLException {
         String lock = "SELECT $now FROM tern_part WHERE id = ? FOR UPDATE";
         long nowMs = dialect.number(connection, lock, part.id()).orElse(0L);
         // applications may choose ids, so an earlier message may have the same one
         return findSince(
                 connection,
                 part,
-                nowMs - sentAgoMs.getAsLong(),
+                Math.min(sentMs, nowMs - sentAgoMs.getAsLong()),
                 "id = ? AND sent_at = ? AND body = ?",
                 message.id(),
                 message.sentMs(),

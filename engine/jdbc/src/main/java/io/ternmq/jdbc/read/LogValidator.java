@@ -20,8 +20,8 @@ import java.util.OptionalLong;
  */
 public record LogValidator(LogTableReader log, JdbcTopics topics) {
 
-    /** How far the new primary's clock may be behind the old one's. It matters only if every sample is lost. */
-    private static final long CLOCK_SKEW_MS = 60_000;
+    /** How far a reader goes back in time if every sample is lost. */
+    private static final long REPLAY_MS = 60_000;
 
     private static final int RANGES_MAX = 32;
 
@@ -65,8 +65,10 @@ public record LogValidator(LogTableReader log, JdbcTopics topics) {
             }
         }
         Sample oldest = samples.get(0);
-        return OptionalLong.of(
-                Math.min(oldest.pos(), log.positionAt(connection, part, oldest.storedMs() - CLOCK_SKEW_MS)));
+        // The messages that have replaced the lost ones have the times of the new primary's clock.
+        long nowMs = log.dialect().number(connection, "SELECT $now").orElseThrow();
+        long sinceMs = Math.min(oldest.storedMs(), nowMs) - REPLAY_MS;
+        return OptionalLong.of(Math.min(oldest.pos(), log.positionAt(connection, part, sinceMs)));
     }
 
     /** Adds the message before an offset to a history, for a reader that starts or seeks there. */

@@ -11,6 +11,7 @@ import io.ternmq.engine.StaleRouteException;
 import io.ternmq.engine.Wakeups;
 import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.sql.AppendPosition;
+import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.PartitionMessage;
@@ -68,6 +69,7 @@ public final class Appender {
     private final LogTableReader log;
     private final Wakeups wakeups;
     private final Runnable onStored;
+    private final DatabaseClock clock;
     private final LongSupplier nanoTime;
     private final SendQueue<List<PendingSend>> queue;
 
@@ -92,6 +94,7 @@ public final class Appender {
             LogTableReader log,
             Wakeups wakeups,
             Runnable onStored,
+            DatabaseClock clock,
             LongSupplier nanoTime) {
         this.session = session;
         this.dialect = dialect;
@@ -99,6 +102,7 @@ public final class Appender {
         this.log = log;
         this.wakeups = wakeups;
         this.onStored = onStored;
+        this.clock = clock;
         this.nanoTime = nanoTime;
         this.queue = new SendQueue<>(
                 "sends",
@@ -207,12 +211,13 @@ public final class Appender {
                 return List.of();
             }
             long sentNanos = nanoTime.getAsLong();
+            long sentMs = clock.nowMs();
             try {
                 return placed(batch, session.callOnce(connection -> dialect.append(connection, number, rows)));
             } catch (SQLException e) {
                 if (SqlFailures.mayHaveCommitted(e)) {
                     return resolveUnknownOutcome(
-                            number, batch, sentNanos, e, SqlFailures.endsConnection(e) ? resends : 0);
+                            number, batch, sentMs, sentNanos, e, SqlFailures.endsConnection(e) ? resends : 0);
                 }
                 if (!SqlFailures.isRetryable(e) || tries == TRIES_MAX) {
                     return storeIndividually(number, batch, e);
@@ -260,7 +265,7 @@ public final class Appender {
      * still be running.
      */
     private List<PendingSend> resolveUnknownOutcome(
-            long number, List<PendingSend> batch, long sentNanos, SQLException lost, int resends) {
+            long number, List<PendingSend> batch, long sentMs, long sentNanos, SQLException lost, int resends) {
         LOG.info("A database response was lost; checking the outcome of {} sends: {}", batch.size(), lost.toString());
         long beganNanos = nanoTime.getAsLong();
         while (nanoTime.getAsLong() - beganNanos < RESOLVE_NANOS) {
@@ -274,6 +279,7 @@ public final class Appender {
                                     connection,
                                     part,
                                     each.messages().get(0),
+                                    sentMs - SLACK_MS,
                                     () -> TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - sentNanos) + SLACK_MS);
                             if (position == null) {
                                 return false;

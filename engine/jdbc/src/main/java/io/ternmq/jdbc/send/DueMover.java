@@ -8,11 +8,15 @@ import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.DueMessage;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.TopicSize;
+import io.ternmq.jdbc.sql.WaitingKey;
+import io.ternmq.jdbc.state.ProcessIds;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -58,6 +62,12 @@ public final class DueMover {
     private static final long FULL_SCAN_NANOS_MIN = Duration.ofSeconds(1).toNanos();
     private static final long FULL_SCAN_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
+    private static final Comparator<Due> BY_DUE_TIME =
+            Comparator.comparingLong(Due::dueMs).thenComparingLong(Due::seq);
+
+    private static final SendOrder.Scope MOVED_ROWS = new SendOrder.Scope(
+            "w.half IS NULL AND (SELECT p.id FROM tern_part p WHERE p.id = w.part) IS NOT NULL", List.of(), List.of());
+
     private final Session session;
     private final Dialect dialect;
     private final DatabaseClock clock;
@@ -66,6 +76,7 @@ public final class DueMover {
     private final LongSupplier nanoTime;
     private final Duration pauseMax;
     private final LockedRows locked = new LockedRows();
+    private final SendOrder order;
     private long movedDueMs;
     private long nextFullScanNanos;
     private long pausedUntilNanos;
@@ -99,6 +110,8 @@ public final class DueMover {
         this.scheduler = scheduler;
         this.nanoTime = nanoTime;
         this.pauseMax = pauseMax;
+        // An earlier release gives a rerouted row a new number, and leaves its mark negated.
+        this.order = new SendOrder(dialect, nanoTime, open -> ProcessIds.areAllOnRelease5(open, dialect));
         this.nextFullScanNanos = nanoTime.getAsLong();
         this.pausedUntilNanos = nextFullScanNanos;
     }
@@ -180,20 +193,31 @@ public final class DueMover {
     }
 
     /**
-     * @param isDue by the database's clock during the scan. A row that became due later may have unseen predecessors
+     * @param scanMs the database's time during the scan. A row that became due later may have unseen predecessors
      * @param isMisrouted whether its topic's partition count has changed since its key chose the partition
      */
-    private record Due(DueMessage message, long dueMs, boolean isDue, long log, boolean isMisrouted) {
+    private record Due(DueMessage message, long dueMs, long scanMs, long log, boolean isImmediate, boolean isMisrouted)
+            implements SendOrder.Ordered {
+
+        @Override
+        public long seq() {
+            return message.seq();
+        }
+
+        boolean isDue() {
+            return dueMs <= scanMs;
+        }
 
         static Due read(ResultSet row) throws SQLException {
             int partitions = row.getInt(7);
             TopicSize size = partitions == 0 ? null : new TopicSize(row.getInt(6), partitions);
-            var message = new DueMessage(row.getLong(1), row.getInt(2), size);
+            var message = new DueMessage(new WaitingKey(row.getLong(1), row.getLong(9)), row.getInt(2), size);
             return new Due(
                     message,
                     row.getLong(3),
-                    row.getLong(3) <= row.getLong(8),
+                    row.getLong(8),
                     row.getLong(4),
+                    row.getInt(5) < 0,
                     size != null && new RouteMark(row.getInt(5)).routeSize() != partitions);
         }
     }
@@ -204,11 +228,12 @@ public final class DueMover {
             return clock.nowMs() + RETRY_MS;
         }
         if (isIdle && nanoTime.getAsLong() - nextFullScanNanos < 0) {
-            List<Due> recent = readPage(connection, movedDueMs - LOOKBACK_MS, 1);
+            List<Due> recent = readPage(connection, Math.min(movedDueMs, clock.nowMs()) - LOOKBACK_MS, 1);
             if (recent.isEmpty() || !recent.get(0).isDue()) {
                 return recent.isEmpty() ? Long.MAX_VALUE : recent.get(0).dueMs();
             }
         }
+        order.release(connection, MOVED_ROWS);
         long beganNanos = nanoTime.getAsLong();
         List<Due> page = readPage(connection, Long.MIN_VALUE, pageRows);
         long endedNanos = nanoTime.getAsLong();
@@ -219,9 +244,22 @@ public final class DueMover {
 
         List<Due> due = page.stream().takeWhile(Due::isDue).toList();
         isIdle = due.isEmpty();
-        int moved = reroute(connection, due) ? -1 : moveInOrder(connection, due);
-        if (moved < 0) {
+        if (reroute(connection, due)) {
             return clock.nowMs() + RETRY_MS;
+        }
+        List<Due> arranged = isIdle
+                ? due
+                : order.arrange(
+                        connection,
+                        due,
+                        new SendOrder.Reading(due.get(0).scanMs(), beganNanos, endedNanos),
+                        MOVED_ROWS);
+        int moved = moveInOrder(connection, arranged);
+        if (moved < 0 || arranged.isEmpty() != due.isEmpty()) {
+            return clock.nowMs() + RETRY_MS;
+        }
+        if (arranged.size() < due.size()) {
+            return clock.nowMs();
         }
         if (due.size() == pageRows) {
             // Rows that are being cancelled stay at the head, so the page must reach beyond them.
@@ -235,8 +273,9 @@ public final class DueMover {
     /** Returns the number of messages moved, or -1 if some must be retried before any later one. */
     private int moveInOrder(Connection connection, List<Due> due) throws SQLException {
         int moved = 0;
-        for (int from = 0; from < due.size(); from += COUNT_MAX) {
-            Map<Long, List<Due>> byLog = due.subList(from, Math.min(due.size(), from + COUNT_MAX)).stream()
+        for (int from = 0, to; from < due.size(); from = to) {
+            to = batchEnd(due, from);
+            Map<Long, List<Due>> byLog = due.subList(from, to).stream()
                     .filter(each -> !each.isMisrouted())
                     .collect(Collectors.groupingBy(Due::log, TreeMap::new, Collectors.toList()));
             for (Map.Entry<Long, List<Due>> each : byLog.entrySet()) {
@@ -248,6 +287,20 @@ public final class DueMover {
             }
         }
         return moved;
+    }
+
+    /** A partition's due times must not fall within a batch, because PostgreSQL's routine sorts by them. */
+    private static int batchEnd(List<Due> due, int from) {
+        Map<Integer, Due> latest = new HashMap<>();
+        int to = from;
+        for (; to < Math.min(due.size(), from + COUNT_MAX); to++) {
+            Due next = due.get(to);
+            Due before = latest.put(next.message().part(), next);
+            if (before != null && BY_DUE_TIME.compare(before, next) > 0) {
+                break;
+            }
+        }
+        return to;
     }
 
     /**
@@ -301,7 +354,8 @@ public final class DueMover {
     private List<Due> readPage(Connection connection, long fromMs, int rowsMax) throws SQLException {
         String select = "SELECT w.seq, w.part, w.due, p.log, " + RouteMark.OF_ROW + ", p.topic,"
                 + " CASE WHEN " + RouteMark.IS_SET
-                + " THEN (SELECT t.partitions FROM tern_topic t WHERE t.id = p.topic) END, (SELECT $now)"
+                + " THEN (SELECT t.partitions FROM tern_topic t WHERE t.id = p.topic) END, (SELECT $now), "
+                + dialect.waitingStamp("w")
                 + " FROM tern_waiting w JOIN tern_part p ON p.id = w.part"
                 + " WHERE w.half IS NULL AND w.due >= ? AND w.due <= ?"
                 + " ORDER BY w.due, w.seq LIMIT " + rowsMax;

@@ -170,12 +170,12 @@ public final class PreparedMessages {
         String select = "SELECT t.name, p.no, w.seq, w.id, w.sent_at, w.props, w.body, w.due, w.asked, w.part"
                 + " FROM tern_waiting w JOIN tern_part p ON p.id = w.part JOIN tern_topic t ON t.id = p.topic"
                 + " WHERE w.half = ? AND w.due <= $now ORDER BY w.due, w.seq LIMIT " + CHECK_BATCH_MAX;
-        String update = "UPDATE tern_waiting SET asked = asked + 1, due = ? WHERE seq = ? AND due = ?";
+        String update = "UPDATE tern_waiting SET asked = asked + 1, due = ? WHERE seq = ? AND due = ? AND half = ?";
         List<Check> ours = new ArrayList<>();
         for (Check each : dialect.query(connection, select, Check::of, group)) {
             long nextMs =
                     clock.nowMs() + (each.checkCount() + 1 >= OVERDUE_CHECKS ? OVERDUE_INTERVAL_MS : CHECK_INTERVAL_MS);
-            if (dialect.update(connection, update, nextMs, each.row().pos(), each.dueMs()) == 1) {
+            if (dialect.update(connection, update, nextMs, each.row().pos(), each.dueMs(), group) == 1) {
                 ours.add(each);
             }
         }

@@ -7,8 +7,8 @@ import io.ternmq.protocol.message.PropertyNames;
  * The number of partitions among which a waiting message's key has chosen, so that {@link WaitingRoutes} can follow a
  * change. It is stored in the column {@code asked}, which otherwise only counts the checks of a half message.
  *
- * @param column the number, either negated or added to {@link #BASE}. Earlier versions know only the negated form, and
- *     reroute correctly only what has an ordering key and no delay.
+ * @param column the number, either negated or added to {@link #BASE}. Releases before 0.4 know only the negated form,
+ *     and reroute correctly only what has an ordering key and no delay.
  */
 public record RouteMark(int column) {
     /** The message keeps its partition. */
@@ -37,7 +37,7 @@ public record RouteMark(int column) {
         return routeSize == 0 ? NONE : new RouteMark(BASE + routeSize);
     }
 
-    /** Returns the form that earlier versions know. */
+    /** Returns the form for a joined send without a delay, whose place {@link SendOrder} keeps. */
     public RouteMark negated() {
         return new RouteMark(-routeSize());
     }
@@ -55,9 +55,5 @@ public record RouteMark(int column) {
 
     int routeSize() {
         return column < 0 ? -column : Math.max(0, column - BASE);
-    }
-
-    RouteMark withRouteSize(int routeSize) {
-        return column < 0 ? of(routeSize).negated() : of(routeSize);
     }
 }

@@ -45,6 +45,7 @@ record WaitingRoutes(Dialect dialect) {
     /**
      * Copies and deletes, because a mover of an earlier version may have read a row's partition already, and would lose
      * an updated row. Copies the rows behind a misrouted one too, so that those with the same due time keep their order.
+     * A copy's mark is never negated, because its number says nothing about its place.
      */
     private Set<Long> replaceRows(Connection connection, int topic, long fromMs, long toMs) throws SQLException {
         Map<Partition, Integer> ids = dialect.map(
@@ -84,7 +85,7 @@ record WaitingRoutes(Dialect dialect) {
                             + " SELECT ?, ?, due, id, sent_at, " + RouteMark.PLAIN_PROPS
                             + ", body FROM tern_waiting WHERE seq = ?",
                     ids.getOrDefault(target, 0),
-                    row.mark.withRouteSize(partitions.size()).column(),
+                    RouteMark.of(partitions.size()).column(),
                     row.seq);
             dialect.update(connection, "DELETE FROM tern_waiting WHERE seq = ?", row.seq);
             hasCopied = true;

@@ -112,8 +112,16 @@ public interface Dialect extends Statements {
         }
     }
 
+    /**
+     * Returns an expression that hashes the number, partition, message id and send time of a row of
+     * {@code tern_waiting}.
+     *
+     * @param alias of the table
+     */
+    String waitingStamp(String alias);
+
     /** Like {@link #deleteUnlocked}, in one statement, for the rows of {@code tern_waiting} with these keys. */
-    int deleteWaiting(Connection connection, long[] seqs) throws SQLException;
+    int deleteWaiting(Connection connection, List<WaitingKey> keys) throws SQLException;
 
     /**
      * Appends messages.

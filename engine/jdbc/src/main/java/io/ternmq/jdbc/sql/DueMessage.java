@@ -5,12 +5,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A message that is due for delivery.
  *
- * @param seq its key in {@code tern_waiting}
  * @param size null unless an ordering key has chosen the partition
  */
-public record DueMessage(long seq, int part, @Nullable TopicSize size) {
+public record DueMessage(WaitingKey key, int part, @Nullable TopicSize size) {
 
-    public DueMessage(long seq, int part) {
-        this(seq, part, null);
+    public long seq() {
+        return key.seq();
     }
 }

@@ -4,7 +4,6 @@ import io.ternmq.UnavailableException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -150,12 +149,30 @@ public abstract sealed class MySqlDialect implements Dialect permits MySqlProced
         return MySqlKeyedDelete.run(connection, routing, sql(table), key, sql(condition));
     }
 
+    @Override
+    public String waitingStamp(String alias) {
+        return stamp(alias);
+    }
+
+    static String stamp(String alias) {
+        return "CRC32(CONCAT_WS(' ', @.seq, @.part, @.sent_at, @.id))".replace("@", alias);
+    }
+
+    /** Returns a join whose rows {@code l} are those with these keys. It touches no row with another number. */
+    static String rowsWithKeys(List<WaitingKey> keys) {
+        String json = keys.stream()
+                .map(key -> "[" + key.seq() + "," + key.stamp() + "]")
+                .collect(Collectors.joining(",", "[", "]"));
+        return "(SELECT j.seq, j.stamp FROM JSON_TABLE('" + json + "', '$[*]' COLUMNS (seq bigint PATH '$[0]',"
+                + " stamp bigint PATH '$[1]')) j) k STRAIGHT_JOIN tern_waiting l FORCE INDEX (PRIMARY)"
+                + " ON l.seq = k.seq AND " + stamp("l") + " = k.stamp";
+    }
+
     /** The LIMIT makes the server finish the locking read before it deletes from the same table. */
     @Override
-    public int deleteWaiting(Connection connection, long[] seqs) throws SQLException {
-        String unlocked = "SELECT l.seq FROM (SELECT j.seq FROM JSON_TABLE('" + Arrays.toString(seqs) + "', '$[*]'"
-                + " COLUMNS (seq bigint PATH '$')) j) k STRAIGHT_JOIN tern_waiting l FORCE INDEX (PRIMARY)"
-                + " ON l.seq = k.seq LIMIT " + seqs.length + " FOR UPDATE SKIP LOCKED";
+    public int deleteWaiting(Connection connection, List<WaitingKey> keys) throws SQLException {
+        String unlocked =
+                "SELECT l.seq FROM " + rowsWithKeys(keys) + " LIMIT " + keys.size() + " FOR UPDATE SKIP LOCKED";
         return update(
                 connection,
                 "DELETE w FROM (" + unlocked

@@ -22,8 +22,9 @@ final class MySqlKeyedDelete {
     static int run(Connection connection, ReadRouting routing, String table, List<String> key, String condition)
             throws SQLException {
         String columns = String.join(", ", key);
-        // The keys are not locked between the two statements, and an expired id or job key can be renewed meanwhile.
-        String recheck = key.equals(Dialect.SENT_KEY) ? " WHERE " + condition : "";
+        // The keys are not locked between the two statements. Meanwhile, an expired id or job key can be renewed, and a
+        // failover can give a waiting message's number to another.
+        String recheck = key.equals(Dialect.ONCE_KEY) ? "" : " WHERE " + condition.replace(table + '.', "t.");
         String after = "";
         int deleted = 0;
         try (Statement statement = connection.createStatement()) {

@@ -33,10 +33,11 @@ final class MySqlMove {
         StringJoiner rowsJson = new StringJoiner(",");
         for (DueMessage each : messages) {
             int back = left.merge(each.part(), -1, Integer::sum) + 1;
-            rowsJson.add("[" + each.seq() + "," + each.part() + "," + back + "]");
+            rowsJson.add("[" + each.seq() + "," + each.part() + "," + back + ","
+                    + each.key().stamp() + "]");
         }
-        String rows = "(SELECT j.seq, j.part, j.back FROM JSON_TABLE('[" + rowsJson + "]', '$[*]' COLUMNS (seq bigint"
-                + " PATH '$[0]', part int PATH '$[1]', back int PATH '$[2]')) j) m"
+        String rows = "(SELECT j.seq, j.part, j.back, j.stamp FROM JSON_TABLE('[" + rowsJson + "]', '$[*]' COLUMNS ("
+                + "seq bigint PATH '$[0]', part int PATH '$[1]', back int PATH '$[2]', stamp bigint PATH '$[3]')) j) m"
                 + " STRAIGHT_JOIN tern_waiting w FORCE INDEX (PRIMARY) ON w.seq = m.seq";
 
         String ifAllLocked = " WHERE @tern_parts = " + counts.size();
@@ -46,7 +47,8 @@ final class MySqlMove {
                 "SELECT COUNT(*) INTO @tern_mover FROM tern_chore WHERE name = 'move' AND @tern_sizes"
                         + " FOR UPDATE SKIP LOCKED",
                 "SELECT COUNT(*) INTO @tern_rows FROM " + rows + " WHERE @tern_mover = 1 AND w.half IS NULL"
-                        + " AND w.part = m.part AND w.due <= $now + " + MySqlDialect.CLOCK_SLACK_MS
+                        + " AND " + MySqlDialect.stamp("w") + " = m.stamp AND w.part = m.part AND w.due <= $now + "
+                        + MySqlDialect.CLOCK_SLACK_MS
                         + " FOR UPDATE SKIP LOCKED",
                 "SELECT COUNT(*) INTO @tern_parts FROM " + parts + " WHERE @tern_rows = " + messages.size()
                         + " AND p.log = " + log + " FOR UPDATE",

@@ -115,9 +115,10 @@ final class MySqlProcedures extends MySqlDialect {
         }
         String procedure = messages.get(0).sent() == null ? "append" : "append_unique";
         Object[] arguments = {log, partitions.argument(), json.append(']').toString(), data.toByteArray()};
+        List<TopicSize> sizes = TopicSize.distinct(messages, PartitionMessage::size);
         return query(
                         connection,
-                        call(procedure, log, TopicSize.distinct(messages, PartitionMessage::size)),
+                        call(procedure, log, sizes.isEmpty() ? "" : sizesHold(sizes)),
                         partitions::positions,
                         arguments)
                 .get(0);
@@ -188,17 +189,24 @@ final class MySqlProcedures extends MySqlDialect {
             partitions.add(json, each.part()).append(',').append(each.seq()).append(']');
         }
         Object[] arguments = {log, partitions.argument(), json.append(']').toString(), CLOCK_SLACK_MS};
+        // The procedure knows only the rows' numbers.
+        String keysHold = "(SELECT COUNT(*) FROM "
+                + rowsWithKeys(messages.stream().map(DueMessage::key).toList()) + " FOR UPDATE SKIP LOCKED) = "
+                + messages.size();
         return query(
                         connection,
-                        call("move", log, TopicSize.distinct(messages, DueMessage::size)),
+                        call(
+                                "move",
+                                log,
+                                sizesHold(TopicSize.distinct(messages, DueMessage::size)) + " AND " + keysHold),
                         row -> row.getInt(1),
                         arguments)
                 .get(0);
     }
 
-    /** If a size is outdated, the procedure gets a log number that no partition has. */
-    private static String call(String procedure, long log, List<TopicSize> sizes) {
-        String number = sizes.isEmpty() ? "?" : "IF(" + sizesHold(sizes) + ", ?, -1)";
+    /** @param condition empty for none. If it fails, the procedure gets a log number that no partition has */
+    private static String call(String procedure, long log, String condition) {
+        String number = condition.isEmpty() ? "?" : "IF(" + condition + ", ?, -1)";
         return "CALL tern_" + procedure + '_' + log % LOG_TABLES + '(' + number + ", ?, ?, ?)";
     }
 }

@@ -6,7 +6,6 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -123,13 +122,24 @@ public final class PostgresDialect implements Dialect {
     }
 
     @Override
-    public int deleteWaiting(Connection connection, long[] seqs) throws SQLException {
-        String delete =
-                "WITH deleted AS (DELETE FROM tern_waiting WHERE ctid = ANY (ARRAY(SELECT ctid FROM tern_waiting"
-                        + " WHERE seq = ANY (?) FOR UPDATE SKIP LOCKED)) RETURNING 1) SELECT count(*) FROM deleted";
-        Array keys =
-                connection.createArrayOf("int8", Arrays.stream(seqs).boxed().toArray(Long[]::new));
-        return queryByIndex(connection, delete, row -> row.getInt(1), keys).get(0);
+    public String waitingStamp(String alias) {
+        return "hashtextextended(concat_ws(' ', @.seq, @.part, @.sent_at, @.id), 0)".replace("@", alias);
+    }
+
+    /** Selects rows {@code w} by two arrays. {@code IS TRUE} gets a hash table, where a join might be a loop. */
+    private String hasKey() {
+        return "w.seq = ANY (?) AND (" + waitingStamp("w") + " IN (SELECT unnest(?::bigint[]))) IS TRUE";
+    }
+
+    @Override
+    public int deleteWaiting(Connection connection, List<WaitingKey> keys) throws SQLException {
+        String delete = "WITH deleted AS (DELETE FROM tern_waiting WHERE ctid = ANY (ARRAY(SELECT ctid"
+                + " FROM tern_waiting w WHERE " + hasKey() + " FOR UPDATE SKIP LOCKED)) RETURNING 1)"
+                + " SELECT count(*) FROM deleted";
+        Array seqs = array(connection, "int8", keys, Long[]::new, WaitingKey::seq);
+        Array stamps = array(connection, "int8", keys, Long[]::new, WaitingKey::stamp);
+        return queryByIndex(connection, delete, row -> row.getInt(1), seqs, stamps)
+                .get(0);
     }
 
     @Override
@@ -169,12 +179,14 @@ public final class PostgresDialect implements Dialect {
         List<Object> arguments = new ArrayList<>();
         String number = logIfSizesHold(connection, log, messages, DueMessage::part, DueMessage::size, arguments);
         String call = "SELECT tern_move_" + log % LOG_TABLES + "(" + number + ", ARRAY(SELECT w.seq FROM tern_waiting w"
-                + " WHERE w.seq = ANY (?) AND c.name = 'move' FOR UPDATE SKIP LOCKED), ?)"
+                + " WHERE " + hasKey() + " AND c.name = 'move' FOR UPDATE SKIP LOCKED), ?)"
                 + " FROM (SELECT name FROM tern_chore WHERE name = 'move' FOR UPDATE SKIP LOCKED) c";
         Array seqs = array(connection, "int8", messages, Long[]::new, DueMessage::seq);
+        Array stamps = array(
+                connection, "int8", messages, Long[]::new, each -> each.key().stamp());
         List<Integer> ids = messages.stream().map(DueMessage::part).distinct().toList();
         Array parts = array(connection, "int4", ids, Integer[]::new, id -> id);
-        arguments.addAll(List.of(seqs, parts));
+        arguments.addAll(List.of(seqs, stamps, parts));
         return queryByIndex(connection, call, row -> row.getInt(1), arguments.toArray()).stream()
                 .findFirst()
                 .orElse(-1);

@@ -27,6 +27,11 @@ public final class OlderProcesses {
         ProcessIds.requireNone(ids, feature);
     }
 
+    public boolean isEmpty() {
+        isInUse = true;
+        return ids.isEmpty();
+    }
+
     /** Reads the list again, unless it is empty and no send has asked for it since the last time. */
     public void refresh() {
         if (isInUse || !ids.isEmpty()) {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /**
  * Process ids. An id also encodes whether its process supports schema version 3, whether it uses that version, and
- * whether it runs release 0.4 or a later one.
+ * whether it runs at least release 0.4 or 0.5.
  */
 public final class ProcessIds {
 
@@ -25,6 +25,9 @@ public final class ProcessIds {
     /** Follows the separator since release 0.4. Older releases have a hexadecimal digit there. */
     private static final char RELEASE_4 = 'r';
 
+    /** Follows {@link #RELEASE_4} since release 0.5. */
+    private static final char RELEASE_5 = 's';
+
     private ProcessIds() {}
 
     /** Returns a unique id, so that a restarted process is not mistaken for its predecessor. */
@@ -32,7 +35,7 @@ public final class ProcessIds {
         String random = UUID.randomUUID().toString().replace("-", "").substring(0, RANDOM_CHARS);
         String name = instance.replaceAll("[^A-Za-z0-9_.-]", "_");
         String begin = name.isEmpty() ? "process" : name.substring(0, Math.min(name.length(), INSTANCE_CHARS_MAX));
-        return begin + (dialect.version() >= 3 ? VERSION_3 : OLD_SCHEMA) + RELEASE_4 + random;
+        return begin + (dialect.version() >= 3 ? VERSION_3 : OLD_SCHEMA) + RELEASE_4 + RELEASE_5 + random;
     }
 
     /**
@@ -87,6 +90,12 @@ public final class ProcessIds {
 
     public static boolean isBeforeRelease4(String id) {
         return !id.contains("" + VERSION_3 + RELEASE_4) && !id.contains("" + OLD_SCHEMA + RELEASE_4);
+    }
+
+    public static boolean areAllOnRelease5(Connection connection, Dialect dialect) throws SQLException {
+        String mark = "" + RELEASE_4 + RELEASE_5;
+        return running(connection, dialect)
+                .allMatch(id -> id.contains(VERSION_3 + mark) || id.contains(OLD_SCHEMA + mark));
     }
 
     static void requireNone(List<String> behind, String feature) {
