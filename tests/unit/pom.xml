@@ -18,7 +18,7 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- A large young generation keeps the pauses rare, and lets most simulations end before their garbage is copied. -->
-    <jvm.heap>-Xms1536m -Xmx1536m -Xmn768m</jvm.heap>
+    <jvm.heap>-Xms1280m -Xmx1280m -Xmn512m</jvm.heap>
   </properties>
 
   <dependencies>

@@ -31,8 +31,10 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** A client that goes is no error; what is one stays in the log. */
+@Isolated("all gRPC servers in this process share the loggers and their filters")
 class ClientErrorLogFilterTest {
     private static final int MESSAGES = 8;
 

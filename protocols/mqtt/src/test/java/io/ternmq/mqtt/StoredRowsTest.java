@@ -3,8 +3,10 @@ package io.ternmq.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.protocol.legacy.LegacyKeys;
+import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.pubsub.TopicRules;
 import io.ternmq.shard.catalog.Permission;
@@ -15,6 +17,7 @@ import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommands;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.eclipse.paho.mqttv5.common.MqttException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,7 +35,8 @@ class StoredRowsTest {
 
     @BeforeEach
     void start(@TempDir Path folder) {
-        server = new MqttFixture(folder);
+        var memory = new MemoryBudget(311_000_000); // 510 settings of 60 KB nearly fill its share for metadata
+        server = new MqttFixture(folder, MqttConnectionLimits.DEFAULT, SessionLimits.DEFAULT, List.of(), memory);
     }
 
     @AfterEach
