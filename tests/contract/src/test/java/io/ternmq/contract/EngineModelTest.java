@@ -16,7 +16,6 @@ import io.ternmq.contract.Program.Step;
 import io.ternmq.contract.Target.Setup;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
-import io.ternmq.server.settings.ServerSetting;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -24,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -62,10 +60,8 @@ class EngineModelTest {
     @RegisterExtension
     static final RemoteServer SERVER = new RemoteServer();
 
-    /** Several shards need a fixed port; this one is in a range that neither the system nor other tests use. */
     @RegisterExtension
-    static final RemoteServer SHARDED = new RemoteServer(
-            Map.of(ServerSetting.SHARDS, "3", ServerSetting.BROKER_PORT, "14480", ServerSetting.GRPC_ENABLED, "false"));
+    static final RemoteServer SHARDED = RemoteServer.withShards(3);
 
     enum Kind {
         DELIVERY(2, 3, 14, 16),

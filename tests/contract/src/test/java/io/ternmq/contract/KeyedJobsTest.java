@@ -55,10 +55,8 @@ class KeyedJobsTest {
     private static final Map<String, String> WINDOW = Map.of("deduplication.window", "1h");
     private static final AtomicInteger TOPICS = new AtomicInteger();
 
-    /** Several shards need a fixed port. */
     @RegisterExtension
-    static final RemoteServer SERVER = new RemoteServer(
-            Map.of(ServerSetting.SHARDS, "3", ServerSetting.BROKER_PORT, "14520", ServerSetting.GRPC_ENABLED, "false"));
+    static final RemoteServer SERVER = RemoteServer.withShards(3);
 
     @RegisterExtension
     static final RemoteServer NOT_FINALIZED =

@@ -27,7 +27,6 @@ import io.ternmq.Transaction;
 import io.ternmq.TransactionChecker.Decision;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.protocol.partition.Fences;
-import io.ternmq.server.settings.ServerSetting;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,10 +54,8 @@ class OrderTest {
     @RegisterExtension
     static final RemoteServer SERVER = new RemoteServer();
 
-    /** Several shards need a fixed port; this one is in a range that neither the system nor other tests use. */
     @RegisterExtension
-    static final RemoteServer SHARDED = new RemoteServer(
-            Map.of(ServerSetting.SHARDS, "2", ServerSetting.BROKER_PORT, "14460", ServerSetting.GRPC_ENABLED, "false"));
+    static final RemoteServer SHARDED = RemoteServer.withShards(2);
 
     enum Setup {
         MEMORY,

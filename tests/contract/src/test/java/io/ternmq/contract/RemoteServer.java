@@ -2,6 +2,7 @@ package io.ternmq.contract;
 
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
+import io.ternmq.fixtures.FreePorts;
 import io.ternmq.server.TernServer;
 import io.ternmq.server.settings.ServerSetting;
 import io.ternmq.server.settings.Setting;
@@ -21,6 +22,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** An in-process server with its own directory and free ports, shared by the tests of a class. */
 final class RemoteServer implements BeforeAllCallback, AfterAllCallback {
+    /** A shard also listens just below its port, as RocketMQ's brokers do. */
+    private static final int PORTS_BELOW = 5;
+
     private final Map<Setting<?>, String> settings;
     private @Nullable Path data;
     private @Nullable TernServer server;
@@ -32,6 +36,14 @@ final class RemoteServer implements BeforeAllCallback, AfterAllCallback {
     /** @param settings settings other than the directory and ports */
     RemoteServer(Map<Setting<?>, String> settings) {
         this.settings = settings;
+    }
+
+    /** Each further shard listens ten ports above the one before, so the first port cannot be left to the system. */
+    static RemoteServer withShards(int count) {
+        return new RemoteServer(Map.of(
+                ServerSetting.SHARDS, Integer.toString(count),
+                ServerSetting.BROKER_PORT, Integer.toString(FreePorts.take(10 * count) + PORTS_BELOW),
+                ServerSetting.GRPC_ENABLED, "false"));
     }
 
     @Override
