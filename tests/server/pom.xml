@@ -15,7 +15,7 @@
 
   <properties>
     <!-- These tests mostly wait. They change loggers and system properties, so classes cannot run concurrently in one JVM. -->
-    <forkCount>4</forkCount>
+    <forkCount>3</forkCount>
     <!-- ArchUnit's model of all classes nearly fills the usual heap. -->
     <jvm.heap>-Xms1g -Xmx1g</jvm.heap>
     <!-- Nobody depends on tests. -->

@@ -40,6 +40,9 @@ class ReleasedDataTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String OLDEST = "83decbb4";
 
+    /** The soak opens their data. CI opens that of the oldest release, and of every release that is not listed. */
+    private static final List<String> INTERMEDIATE = List.of("d2330f2a", "172e93246", "46f16c1f5", "736af1fd0");
+
     /** Fields whose value depends on when the test runs. They only have to be present. */
     private static final Set<String> TIME_DEPENDENT =
             Set.of("lagSeconds", "sentPerSecond", "givenPerSecond", "sentLastHour", "checks", "nextCheck");
@@ -62,10 +65,22 @@ class ReleasedDataTest {
         assertOpensWhole(fixture, directory, ReleasedServer.onTheDayAfter(fixture));
     }
 
+    @Tag("soak")
+    @ParameterizedTest
+    @MethodSource("intermediateFixtures")
+    void intermediateDataOpensWhole(String fixture, @TempDir Path directory) throws Exception {
+        laterDataOpensWhole(fixture, directory);
+    }
+
+    static Stream<String> intermediateFixtures() {
+        return INTERMEDIATE.stream().flatMap(release -> Stream.of(release + "-server", release + "-cluster"));
+    }
+
     static List<String> laterFixtures() throws IOException {
         try (Stream<Path> files = Files.list(ReleasedServer.FIXTURES)) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith(".txt") && !name.startsWith(OLDEST))
+                    .filter(name -> INTERMEDIATE.stream().noneMatch(name::startsWith))
                     .map(name -> name.replace(".txt", ""))
                     .sorted()
                     .toList();

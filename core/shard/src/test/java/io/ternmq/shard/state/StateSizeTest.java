@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Compares what state is charged with what it takes, at the sizes that a heap of 256 MB must hold. */
-@Tag("slow")
+@Tag("soak")
 @Isolated("measures the heap of this process")
 class StateSizeTest {
     private static final String TOPIC = "prod.shop.order-events.v1";

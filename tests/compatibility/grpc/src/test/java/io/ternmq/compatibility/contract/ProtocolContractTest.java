@@ -63,11 +63,11 @@ class ProtocolContractTest {
         return play(Deployment.secure(servers, 1), BASICS);
     }
 
-    @Tag("slow")
+    @Tag("soak")
     @TestFactory
     Stream<DynamicTest> oneShard() throws Exception {
         servers = ServerGroup.standalone(Map.of());
-        return play(Deployment.secure(servers, 1), EnumSet.complementOf(EnumSet.copyOf(BASICS)));
+        return play(Deployment.secure(servers, 1));
     }
 
     @Tag("slow")
