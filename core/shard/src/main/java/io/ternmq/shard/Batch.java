@@ -88,7 +88,7 @@ final class Batch implements Decision, StagedChanges.Target {
     private long idRangeHash;
 
     private final AtomicLong appendedMessages = new AtomicLong();
-    private final DiscardCounts discards = new DiscardCounts();
+    private final DiscardCounts discards;
 
     /** What the current command has discarded. A command that throws runs again, and must not count twice. */
     private final Map<DiscardReason, Long> stagedDiscards = new EnumMap<>(DiscardReason.class);
@@ -98,6 +98,7 @@ final class Batch implements Decision, StagedChanges.Target {
 
     /** @param errorHandler receives unexpected exceptions (not rejections) thrown by commands, which indicate a bug */
     Batch(
+            DiscardCounts discards,
             CommitLog log,
             ShardState state,
             PendingProgress progress,
@@ -111,6 +112,7 @@ final class Batch implements Decision, StagedChanges.Target {
             Consumer<Throwable> errorHandler) {
         this.memory = memory;
         this.featureLevel = featureLevel;
+        this.discards = discards;
         this.log = log;
         this.state = state;
         this.progress = progress;
@@ -260,11 +262,6 @@ final class Batch implements Decision, StagedChanges.Target {
     /** Returns the number of messages appended since the shard was opened. Thread-safe. */
     long appendedMessages() {
         return appendedMessages.get();
-    }
-
-    /** Thread-safe. */
-    DiscardCounts discards() {
-        return discards;
     }
 
     @Override

@@ -103,6 +103,7 @@ final class ShardLoop {
     private final ClockJumps clockJumps;
     private final ClockRecorder clockRecorder;
     private final Batch batch;
+    private final DiscardCounts discards = new DiscardCounts();
 
     /** Adds a command to the batch. */
     private final Consumer<Command> executor;
@@ -169,8 +170,8 @@ final class ShardLoop {
         limits.get(LimitKind.PENDING_TRANSACTIONS)
                 .measure(() -> new Limit.Use(state.halfMessages().count(), transactions.undecidedMax()));
         state.settings().reportTo(limits);
-        this.leases =
-                new Leases(log, state, progress, claims, settings.openMessagesMax(), retriedSends != null, limits);
+        this.leases = new Leases(
+                log, state, progress, claims, settings.openMessagesMax(), retriedSends != null, limits, discards);
         log.setRetention(settings.log().retention());
         this.clockJumps = new ClockJumps(
                 () -> log.retention().ageMs(),
@@ -205,6 +206,7 @@ final class ShardLoop {
         this.epochs =
                 new PartitionEpochs(log, state, clock, !syncFlush && !opened.isReplicated() && log.isPersistent());
         this.batch = new Batch(
+                discards,
                 log,
                 state,
                 progress,
@@ -364,7 +366,7 @@ final class ShardLoop {
 
     /** Thread-safe. */
     DiscardCounts discards() {
-        return batch.discards();
+        return discards;
     }
 
     long deadBytes() {

@@ -2,12 +2,15 @@ package io.ternmq.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.fixtures.Seeds;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.shard.catalog.GroupConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
@@ -64,6 +67,33 @@ class ShardFaultTest {
             shard.maintain();
             assertThat(shard.send("orders", "again").stored).isTrue();
             assertThat(shard.read("orders")).endsWith("again");
+        }
+    }
+
+    @Test
+    void aCorruptMessageIsCountedOnceWhereItIsSkipped() {
+        FaultyDisk disk = new FaultyDisk(SEED);
+        try (ShardFixture shard = fixture(disk)) {
+            shard.topic("orders", 1);
+            long nowMs = shard.clock.time();
+            List<ShardFixture.Sent> corrupt = List.of(
+                    shard.send("orders", "ordered"),
+                    shard.sendDelayed("orders", "delayed", 1),
+                    shard.sendTimed("orders", 0, "fires", nowMs + 500),
+                    shard.sendTimed("orders", 0, "moves", nowMs + 7_200_000),
+                    shard.sendTimed("orders", 0, "cancelled", nowMs + 7_200_000));
+            shard.send("orders", "intact");
+            shard.recall("orders", "cancelled", nowMs + 7_200_000);
+            corrupt.forEach(sent -> disk.flipBit(
+                    "log/" + "0".repeat(20) + ".log", sent.message(0).position() + 50, 0));
+
+            var billing = Consuming.of(shard, GroupConfig.of("billing"), "orders");
+            billing.ordered = true;
+            assertThat(Consuming.bodies(billing.take(10))).containsExactly("intact");
+            assertThat(shard.discards()).isEqualTo(Map.of(DiscardReason.UNREADABLE, 1L));
+
+            shard.run(3 * 3_600_000);
+            assertThat(shard.discards()).isEqualTo(Map.of(DiscardReason.UNREADABLE, 4L));
         }
     }
 

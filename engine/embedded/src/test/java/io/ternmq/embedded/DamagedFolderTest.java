@@ -1,15 +1,21 @@
 package io.ternmq.embedded;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ternmq.Message;
+import io.ternmq.Reader;
+import io.ternmq.Receiver;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
 import io.ternmq.UnavailableException;
+import io.ternmq.admin.MetricsSnapshot;
+import io.ternmq.runtime.EngineMQ;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -17,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A log that found damage may hide changes of state in it: it is written again when somebody says so. */
 class DamagedFolderTest {
+
+    private static final Duration WAIT = Duration.ofMinutes(1);
 
     @TempDir
     private Path folder;
@@ -39,6 +47,41 @@ class DamagedFolderTest {
         try (TernMQ mq = queue().open()) {
             assertThat(mq.send(Message.to("orders").body("x")).offset()).isNotNegative();
         }
+    }
+
+    @Test
+    void aCorruptMessageIsCountedForEachGroupThatSkipsIt() throws IOException {
+        try (TernMQ mq = queue().open()) {
+            mq.admin().putTopic("orders", 1);
+            List.of("first", "CORRUPT", "last")
+                    .forEach(body -> mq.send(Message.to("orders").body(body)));
+        }
+        Path segment = folder.resolve("shard-0/log/" + "0".repeat(20) + ".log");
+        byte[] bytes = Files.readAllBytes(segment);
+        bytes[new String(bytes, ISO_8859_1).indexOf("CORRUPT")] ^= 1;
+        Files.write(segment, bytes);
+
+        try (TernMQ mq = queue().open();
+                Reader anonymous = mq.reader("orders").open();
+                Reader audit = mq.reader("orders").group("audit").open();
+                Receiver billing = mq.receiver("billing", "orders").open()) {
+            assertThat(anonymous.read(10, WAIT)).hasSize(2);
+            assertThat(unreadable(mq)).isZero();
+            assertThat(audit.read(10, WAIT)).hasSize(2);
+            assertThat(unreadable(mq)).isOne();
+            assertThat(billing.receive(10, WAIT, WAIT)).hasSize(2);
+            assertThat(unreadable(mq)).isEqualTo(2);
+        }
+    }
+
+    private static double unreadable(TernMQ mq) {
+        return EngineMQ.engineOf(mq).serverAdmin().monitor().metrics().stream()
+                .flatMap(snapshot -> snapshot.families().stream())
+                .filter(family -> family.name().equals("ternmq_discarded_messages"))
+                .flatMap(family -> family.samples().stream())
+                .filter(sample -> sample.labels().contains("unreadable"))
+                .mapToDouble(MetricsSnapshot.Sample::value)
+                .sum();
     }
 
     private TernMQBuilder queue() {

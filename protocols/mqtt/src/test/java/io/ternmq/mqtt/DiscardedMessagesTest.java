@@ -12,6 +12,7 @@ import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.retention.Purge;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,6 +67,20 @@ class DiscardedMessagesTest {
                 DiscardReason.MQTT_MESSAGE_EXPIRED, 1L,
                 DiscardReason.MQTT_TOO_LARGE, 1L,
                 DiscardReason.TOPIC_DELETED, 1L));
+    }
+
+    @Test
+    void queuedMessagesThatAPurgeHasDeleted() throws IOException {
+        start(SessionLimits.DEFAULT);
+        scene.session(5, "worker").subscribed(TOPIC, 1).disconnect();
+        publisher.store(QOS_1, TOPIC, "1").store(QOS_1, TOPIC, "2");
+        awaitRouting();
+        scene.server.<Long>commit(
+                outcome -> Purge.of(TOPIC, scene.server.broker().shard().queues(), outcome));
+        publisher.store(QOS_1, TOPIC, "arrives");
+
+        assertThat(scene.session(5, "worker").take().payload()).isEqualTo("arrives");
+        awaitDiscards(Map.of(DiscardReason.MQTT_MESSAGE_DELETED, 2L));
     }
 
     @Test

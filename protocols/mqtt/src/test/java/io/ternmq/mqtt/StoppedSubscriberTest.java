@@ -3,6 +3,7 @@ package io.ternmq.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.protocol.limit.MemoryBudget;
@@ -46,6 +47,9 @@ class StoppedSubscriberTest {
             uploadAndCommand(gateway, "off"); // the server's clock stands still from here on
 
             assertThat(lamp.awaitReceived(2)).containsExactly("site/lamp=on", "site/lamp=off");
+            assertThat(server.discards()).containsOnlyKeys(DiscardReason.MQTT_SLOW_SUBSCRIBER);
+            assertThat(server.discards().get(DiscardReason.MQTT_SLOW_SUBSCRIBER))
+                    .isBetween(1L, 2L * READINGS);
         }
     }
 

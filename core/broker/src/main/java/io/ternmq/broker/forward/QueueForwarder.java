@@ -130,7 +130,7 @@ final class QueueForwarder {
             // A mark behind the cursor means that the destination was restored; an unknown one, that this shard was, or
             // that it has a new leader. In the last case, the cursor cannot be written.
             long next = isOwn(queueNo, found) ? found.offset() + 1 : Math.min(stored, queues.maxOffset(queueNo));
-            moveCursor(Math.max(next, queues.minOffset(queueNo)), 0);
+            moveCursor(Math.max(next, queues.minOffset(queueNo)), 0, 0);
             mark = found;
         } else if (cursor < queues.maxOffset(queueNo)) {
             forward(queueNo, mark);
@@ -182,7 +182,7 @@ final class QueueForwarder {
                 receipts.add(marks.get(i).offset(), result.stored().get(i));
             }
         }
-        moveCursor(read.nextOffset(), read.count() - records.size());
+        moveCursor(read.nextOffset(), read.count() - records.size(), read.corruptCount());
     }
 
     /** Returns the topic that routes the current record, unless it was deleted. */
@@ -205,11 +205,12 @@ final class QueueForwarder {
         }
     }
 
-    /** @param skippedCount the messages before the offset that were not sent, because their topic is deleted */
-    private void moveCursor(long offset, int skippedCount) {
+    /** The counts are of the messages before the offset that were not sent: those of deleted topics, and corrupt ones. */
+    private void moveCursor(long offset, int orphanCount, int corruptCount) {
         shard.change(decision -> {
             ForwardQueues.moveCursor(decision, destination, offset);
-            decision.discarded(DiscardReason.TOPIC_DELETED, skippedCount);
+            decision.discarded(DiscardReason.TOPIC_DELETED, orphanCount);
+            decision.discarded(DiscardReason.UNREADABLE, corruptCount);
         });
         cursor = offset;
         receipts.advanceTo(offset);

@@ -423,6 +423,9 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
         if (orphanCount > 0 && request.topic().equals(Names.retryTopic(request.group()))) {
             shard().discards().add(DiscardReason.TOPIC_DELETED, orphanCount);
         }
+        if (result.corruptCount() > 0 && !request.group().equals(Names.TOOLS_GROUP)) {
+            shard().discards().add(DiscardReason.UNREADABLE, result.corruptCount());
+        }
         if (result.count() > 0 || !markers.isEmpty()) {
             deliver(result, oldestMs);
             return;

@@ -66,6 +66,9 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
     /** The retries of deleted topics that the last read has skipped. */
     private int orphanCount;
 
+    /** The corrupt messages that the last read has skipped. */
+    private int corruptCount;
+
     /** The size of the messages that this request has had to give back for lack of memory. */
     private long refusedBytes;
 
@@ -267,6 +270,7 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
     private List<DeliveryPlan> read(AcquireLeases poll, LeasedMessageSink sink, ReadScratch scratch) {
         oldestMs = Long.MAX_VALUE;
         orphanCount = 0;
+        corruptCount = 0;
         RequestFilter.Others others = groupFilter.others();
         RecordFilter forOthers = groupFilter.onlyFor(others);
         areFiltersCurrent = others.isCurrent();
@@ -281,6 +285,7 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
             reader.read(shard().reader(), shard().queues().minOffset(taken.queueNo()), scratch);
             oldestMs = Math.min(oldestMs, reader.oldestMs());
             orphanCount += reader.orphanCount();
+            corruptCount += reader.corruptCount();
             deliveries.add(deliveryPlan);
         }
         return deliveries;
@@ -304,6 +309,7 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
             return;
         }
         shard().discards().add(DiscardReason.TOPIC_DELETED, orphanCount);
+        shard().discards().add(DiscardReason.UNREADABLE, corruptCount);
         UnsentLeases unsentLeases = returned(poll);
         boolean isOpen = isAwaited();
         int count = 0;

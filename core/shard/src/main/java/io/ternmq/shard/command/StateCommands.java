@@ -147,8 +147,9 @@ public final class StateCommands {
         return deleted.isPresent();
     }
 
-    /** Deletes a group's offsets as part of another command. */
+    /** Deletes the offsets of a deleted group as part of another command. */
     public static void deleteOffsets(Decision decision, String group) {
+        UnconsumedMessages.discardGroup(decision, group);
         if (decision.state().progress().decideDelete(group, "").isPresent()
                 || GroupRows.hasPendingOffsets(decision.state().table(), group)) {
             append(decision, new OffsetsDeleted(group, ""));

@@ -4,7 +4,7 @@ import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Topic;
 
-/** Counts what the consumers of a topic lose when an administrator deletes its messages. */
+/** Counts what the consumers of a topic lose when an administrator deletes its messages, or their group. */
 public final class UnconsumedMessages {
     private UnconsumedMessages() {}
 
@@ -16,18 +16,38 @@ public final class UnconsumedMessages {
      */
     public static void discard(
             Decision decision, DiscardReason reason, Topic topic, Iterable<String> groups, int queueId, long end) {
-        long first = Math.max(
-                decision.minOffset(topic.queueNo(queueId)),
-                decision.state().firstOffsets().get(topic.name(), queueId));
         if (Names.isDeadLetterTopic(topic.name())) {
-            decision.discarded(DiscardReason.PURGED, end - first); // deleting the topic is how dead letters are purged
+            // deleting the topic is how dead letters are purged
+            decision.discarded(DiscardReason.PURGED, end - first(decision, topic, queueId));
             return;
         }
         for (String group : groups) {
-            if (!group.equals(Names.MQTT_GROUP)) { // each session counts for itself
-                long committed = decision.progress().get(group, topic.name(), queueId);
-                decision.discarded(reason, end - Math.max(first, committed));
+            decision.discarded(reason, count(decision, group, topic, queueId, end));
+        }
+    }
+
+    /** Counts the backlog of a group that is being deleted with its offsets. */
+    static void discardGroup(Decision decision, String group) {
+        for (String name : decision.progress().topics(group)) {
+            Topic topic = decision.state().topics().get(name);
+            for (int queueId = 0; topic != null && queueId < topic.queueCount(); queueId++) {
+                long end = decision.nextOffset(topic.queueNo(queueId));
+                decision.discarded(DiscardReason.GROUP_DELETED, count(decision, group, topic, queueId, end));
             }
         }
+    }
+
+    private static long count(Decision decision, String group, Topic topic, int queueId, long end) {
+        if (group.equals(Names.MQTT_GROUP)) {
+            return 0; // each session counts for itself
+        }
+        long committed = decision.progress().get(group, topic.name(), queueId);
+        return end - Math.max(first(decision, topic, queueId), committed);
+    }
+
+    private static long first(Decision decision, Topic topic, int queueId) {
+        return Math.max(
+                decision.minOffset(topic.queueNo(queueId)),
+                decision.state().firstOffsets().get(topic.name(), queueId));
     }
 }

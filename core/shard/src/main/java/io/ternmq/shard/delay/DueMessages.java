@@ -1,5 +1,6 @@
 package io.ternmq.shard.delay;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
@@ -49,6 +50,7 @@ final class DueMessages {
             return true;
         };
         ReadResult result = log.reader().read(queueNo, fromOffset, LIMITS, TagFilter.ALL, sink, scratch);
+        decision.discarded(DiscardReason.UNREADABLE, result.corruptCount());
         if (hasDropped) {
             ErasureRequests.onCopyDropped(decision);
         }

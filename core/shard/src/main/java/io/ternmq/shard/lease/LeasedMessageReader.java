@@ -64,6 +64,7 @@ public final class LeasedMessageReader implements RecordSink {
 
     private long oldestMs = Long.MAX_VALUE;
     private int orphanCount;
+    private int corruptCount;
 
     /**
      * The consumer's subscription.
@@ -118,6 +119,11 @@ public final class LeasedMessageReader implements RecordSink {
     /** Returns how many retries were skipped because their topic is deleted. */
     public int orphanCount() {
         return orphanCount;
+    }
+
+    /** Returns how many of the leased messages were skipped because they are corrupt. */
+    public int corruptCount() {
+        return corruptCount;
     }
 
     @Override
@@ -232,6 +238,7 @@ public final class LeasedMessageReader implements RecordSink {
         ReadLimits limits = new ReadLimits(count, bytesMax, count);
         // The selection has applied the group's isolation level.
         ReadResult result = log.readUncommitted(queueNo, offsets[next], limits, this, scratch);
+        corruptCount += result.corruptCount();
         skipBefore(result.nextOffset(), runEnd);
         // Later messages must not overtake one that did not fit, since they may have its ordering key.
         int overflowEnd = next < runEnd ? offsets.length : runEnd;

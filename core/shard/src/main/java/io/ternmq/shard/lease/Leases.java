@@ -1,5 +1,6 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.admin.common.DiscardCounts;
 import io.ternmq.admin.problem.Limits;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.index.QueueIndex;
@@ -90,7 +91,8 @@ public final class Leases {
             QueueClaims claims,
             int inFlightMax,
             boolean isReplicated,
-            Limits limits) {
+            Limits limits,
+            DiscardCounts discards) {
         this.isReplicated = isReplicated;
         this.state = state;
         this.progress = progress;
@@ -107,7 +109,7 @@ public final class Leases {
                 topics,
                 lanes,
                 deadlines,
-                new MessageSelector(log, topics, fairGroups, barriers, receiveAttemptCache),
+                new MessageSelector(log, topics, fairGroups, barriers, receiveAttemptCache, discards),
                 limits);
         this.failedMessages = new FailedMessages(log, state);
         this.overflow = new InFlightOverflow(log, state, inFlight);

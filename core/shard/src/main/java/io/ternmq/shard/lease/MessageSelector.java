@@ -1,5 +1,6 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.admin.common.DiscardCounts;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.attribute.Priority;
@@ -40,13 +41,18 @@ final class MessageSelector {
             LeaseTopics topics,
             FairGroups fairGroups,
             OrderBarriers barriers,
-            ReceiveAttemptCache receiveAttemptCache) {
+            ReceiveAttemptCache receiveAttemptCache,
+            DiscardCounts discards) {
         this.fairGroups = fairGroups;
         this.barriers = barriers;
         this.receiveAttemptCache = receiveAttemptCache;
         this.topics = topics;
         this.sources = new Search.Sources(
-                log.queues(), new IndexEntries(ENTRY_BATCH_SIZE), new IndexEntries(1), new RoutingReader(log));
+                log.queues(),
+                new IndexEntries(ENTRY_BATCH_SIZE),
+                new IndexEntries(1),
+                new RoutingReader(log),
+                discards);
     }
 
     /** Returns whether any message was delivered. */

@@ -1,5 +1,6 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.window.DeliveryKeys;
@@ -363,6 +364,9 @@ final class QueueSelection {
             boolean isFilteredOut = (!byLane || audiences.isFor(audience, search))
                     && !search.tagFilter().test(entries.tagHash(i));
             boolean exists = !entries.isHole(i) && routingReader.isKnown(i);
+            if (!exists && !entries.isHole(i) && routingReader.takeCorrupt()) {
+                search.sources().discards().add(DiscardReason.UNREADABLE, isFilteredOut ? 0 : 1);
+            }
             if (!exists || (isFilteredOut && !window.parkIfFollowing(routingReader.key(i), entries.offset(i)))) {
                 queue.skipTo(entries.offset(i) + 1);
                 continue;

@@ -1,7 +1,9 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.ReadLimits;
+import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.message.MalformedMessageException;
@@ -106,7 +108,9 @@ final class RetryCopier {
             return offset != failed.offset() || deleted.contains(record) || found.add(copying.apply(record));
         };
         try {
-            log.reader().readUncommitted(failed.queueNo(), failed.offset(), ReadLimits.ONE, sink, scratch);
+            ReadResult read =
+                    log.reader().readUncommitted(failed.queueNo(), failed.offset(), ReadLimits.ONE, sink, scratch);
+            decision.discarded(DiscardReason.UNREADABLE, read.corruptCount());
         } catch (MalformedMessageException e) {
             return Result.TOO_LARGE;
         }

@@ -40,6 +40,7 @@ final class RoutingReader {
     private final @Nullable String[] originalTopics = new @Nullable String[COUNT_MAX];
     private final boolean[] known = new boolean[COUNT_MAX];
     private long readBytes;
+    private int corruptCount;
 
     RoutingReader(CommitLog log) {
         this.log = log;
@@ -84,6 +85,7 @@ final class RoutingReader {
         ReadResult result = queue.topic().index().readsUncommittedAt(queue.queueNo(), fromOffset)
                 ? log.reader().readUncommitted(queue.queueNo(), fromOffset, limits, sink, scratch)
                 : log.reader().read(queue.queueNo(), fromOffset, limits, TagFilter.ALL, sink, scratch);
+        corruptCount = result.corruptCount();
         return (int) Math.min(count, result.nextOffset() - fromOffset);
     }
 
@@ -100,6 +102,11 @@ final class RoutingReader {
     /** Returns whether the i-th message exists and is intact. */
     boolean isKnown(int i) {
         return known[i];
+    }
+
+    /** Returns true once for each corrupt message of the last read. Other unknown messages were aborted or deleted. */
+    boolean takeCorrupt() {
+        return corruptCount-- > 0;
     }
 
     /** Returns the size of all messages read so far. */

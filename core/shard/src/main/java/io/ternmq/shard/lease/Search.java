@@ -1,5 +1,6 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.admin.common.DiscardCounts;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
 import java.util.function.IntPredicate;
@@ -29,8 +30,10 @@ record Search(
      *
      * @param entries buffer for a range of index entries
      * @param one buffer for a single index entry
+     * @param discards counts the corrupt messages that a search skips, which no rollback of its command undoes
      */
-    record Sources(QueueIndex queues, IndexEntries entries, IndexEntries one, RoutingReader routing) {}
+    record Sources(
+            QueueIndex queues, IndexEntries entries, IndexEntries one, RoutingReader routing, DiscardCounts discards) {}
 
     /** Returns how many of the queue's next messages may be read, up to the count. */
     int readable(QueueLeases queue, int count) {

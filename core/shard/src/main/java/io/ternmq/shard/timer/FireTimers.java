@@ -1,5 +1,6 @@
 package io.ternmq.shard.timer;
 
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.Command;
@@ -38,7 +39,7 @@ final class FireTimers extends Command {
             dueMs = order.nextMs();
             offset = order.nextOffset();
             if (!decision.state().timers().isCancelled(slot, offset)) {
-                delivery.messages().readOne(queueNo, offset, (buffer, index, length, at) -> {
+                boolean isIntact = delivery.messages().readOne(queueNo, offset, (buffer, index, length, at) -> {
                     bytes += length;
                     delivery.due().deliver(record.wrap(buffer, index, length), queueNo, at, decision);
                     counts.merge(DueDelivery.topicOf(record), 1, Integer::sum);
@@ -48,6 +49,7 @@ final class FireTimers extends Command {
                     }
                     return true;
                 });
+                decision.discarded(DiscardReason.UNREADABLE, isIntact ? 0 : 1);
             }
             order.advance();
         }

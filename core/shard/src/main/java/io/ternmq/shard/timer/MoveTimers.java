@@ -11,6 +11,7 @@ import io.ternmq.shard.record.JobPlaced;
 import io.ternmq.shard.record.TimerCancelled;
 import io.ternmq.shard.record.TimersMoved;
 import io.ternmq.shard.state.Timers;
+import java.util.BitSet;
 import org.agrona.DirectBuffer;
 
 /**
@@ -32,15 +33,22 @@ final class MoveTimers extends Command {
     @Override
     public void decide(Decision decision) {
         long from = decision.state().timers().cursor(slot);
-        boolean isHand = slot == delivery.handSlot();
+        var readOffsets = new BitSet();
         long to = delivery.messages().readSome(delivery.queueNo(slot), from, (buffer, index, length, offset) -> {
-            boolean isPending = !decision.state().timers().isCancelled(slot, offset)
-                    && !(isHand && hasFired(decision.state().timers(), offset));
-            if (isPending) {
+            readOffsets.set((int) (offset - from));
+            if (isPending(decision.state().timers(), offset)) {
                 move(decision, buffer, index, length, offset);
             }
             return true;
         });
+        for (long offset = from; offset < Math.min(to, from + SlotMessages.COUNT_MAX); offset++) {
+            if (!readOffsets.get((int) (offset - from))
+                    && isPending(decision.state().timers(), offset)
+                    && !delivery.messages()
+                            .readOne(delivery.queueNo(slot), offset, (buffer, index, length, at) -> false)) {
+                decision.discarded(DiscardReason.UNREADABLE, 1);
+            }
+        }
         if (to > from) {
             decision.append(new TimersMoved(slot, from, to));
         }
@@ -71,8 +79,9 @@ final class MoveTimers extends Command {
         }
     }
 
-    private boolean hasFired(Timers timers, long offset) {
-        return timers.hasFired(delivery.placedMs(offset), offset);
+    private boolean isPending(Timers timers, long offset) {
+        return !timers.isCancelled(slot, offset)
+                && !(slot == delivery.handSlot() && timers.hasFired(delivery.placedMs(offset), offset));
     }
 
     @Override

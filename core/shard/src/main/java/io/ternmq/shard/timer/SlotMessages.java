@@ -23,9 +23,10 @@ final class SlotMessages {
         this.log = log;
     }
 
-    /** Reads the message at an offset, unless it is corrupt. */
-    void readOne(int queueNo, long offset, RecordSink sink) {
-        log.reader().read(queueNo, offset, ReadLimits.ONE, TagFilter.ALL, sink, scratch);
+    /** Reads the message at an offset. Returns false if it is corrupt. */
+    boolean readOne(int queueNo, long offset, RecordSink sink) {
+        ReadResult result = log.reader().read(queueNo, offset, ReadLimits.ONE, TagFilter.ALL, sink, scratch);
+        return result.corruptCount() == 0;
     }
 
     /** Reads from an offset, and returns the offset after the messages read or deleted. */
