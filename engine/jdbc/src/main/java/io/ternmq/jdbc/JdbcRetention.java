@@ -1,9 +1,11 @@
 package io.ternmq.jdbc;
 
 import io.ternmq.TernMQException;
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.jdbc.retention.TopicExpiry;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.topic.DiscardRows;
 import io.ternmq.protocol.limit.DutyCycle;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -211,11 +213,12 @@ final class JdbcRetention {
                 connection,
                 "DELETE FROM tern_answered WHERE EXISTS (SELECT 1 FROM tern_claim c"
                         + " WHERE c.grp = tern_answered.grp AND c.part = tern_answered.part AND c.done > tern_answered.pos)");
-        dialect.deleteUnlocked(
+        int orphanCount = dialect.deleteUnlocked(
                 connection,
                 "tern_waiting",
                 List.of("seq"),
                 "due < $now - " + DEDUP_RETENTION_MS
                         + " AND NOT EXISTS (SELECT 1 FROM tern_part p WHERE p.id = tern_waiting.part)");
+        new DiscardRows(dialect).add(connection, DiscardReason.TOPIC_DELETED, orphanCount);
     }
 }

@@ -68,10 +68,8 @@ final class OffsetReads implements AutoCloseable {
     /** @param group the id of the reading group; 0 for none */
     CompletableFuture<ReadResponse> read(ReadRequest request, int group) {
         boolean seesAll = isTool && request.group().equals(ReadRequest.TOOLS_GROUP);
-        boolean readsRetries = request.partition().topic().startsWith(JdbcNames.RETRY_PREFIX);
-        Predicate<MessageRow> wanted = RowFilters.by(request.filter())
-                .and(row -> seesAll || row.isFor(request.group()))
-                .and(row -> !readsRetries || !topics.isRetryOfDeleted(row.all()));
+        Predicate<MessageRow> wanted =
+                RowFilters.by(request.filter()).and(row -> seesAll || row.isFor(request.group()));
         PendingRead read = new PendingRead(request, wanted, group);
         return session.submit("reading " + request.partition(), read::readNow).thenCompose(found -> {
             if (found || request.waitAtMost().isZero()) {
@@ -155,6 +153,9 @@ final class OffsetReads implements AutoCloseable {
         }
 
         private synchronized void collect(JdbcPartition part, List<MessageRow> rows) {
+            String topic = request.partition().topic();
+            boolean readsRetries = topic.startsWith(JdbcNames.RETRY_PREFIX);
+            int orphanCount = 0;
             MessageRow last = null;
             for (MessageRow row : rows) {
                 if (messages.size() == request.countMax()) {
@@ -162,12 +163,21 @@ final class OffsetReads implements AutoCloseable {
                 }
                 last = row;
                 next = row.pos() + 1;
-                if (wanted.test(row)) {
+                if (readsRetries && topics.isRetryOfDeleted(row.all())) {
+                    orphanCount++;
+                } else if (wanted.test(row)) {
                     messages.add(row.message(part, 1, group));
                 }
             }
             if (last != null) {
                 history = history.after(part, last);
+            }
+            if (orphanCount > 0 && topic.equals(JdbcNames.RETRY_PREFIX + request.group())) {
+                var unused = topics.countRetriesOfDeleted(orphanCount).whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        LOG.warn("Failed to count the discarded retries in '{}': {}", topic, failure.toString());
+                    }
+                });
             }
         }
 

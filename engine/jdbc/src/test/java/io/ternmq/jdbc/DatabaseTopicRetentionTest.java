@@ -9,6 +9,7 @@ import io.ternmq.Producer;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
 import io.ternmq.TernMQ;
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.jdbc.retention.ExpiredRows;
 import io.ternmq.jdbc.retention.TopicExpiry;
 import io.ternmq.jdbc.server.DatabaseKind;
@@ -18,6 +19,7 @@ import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.MySqlDialect;
 import io.ternmq.jdbc.sql.PostgresDialect;
 import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.topic.DiscardRows;
 import java.sql.DriverManager;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,6 +63,12 @@ class DatabaseTopicRetentionTest {
             mq.consumer("readers")
                     .on("forever", message -> handled.add(message.text()))
                     .start();
+            mq.admin().putTopic("failing", 1);
+            producer.send(Message.to("failing"));
+            try (Receiver billing = mq.receiver("billing", "failing").open()) {
+                Duration minute = Duration.ofMinutes(1);
+                billing.receive(1, minute, minute).get(0).deadLetter();
+            }
             int lateFrom = -1;
             for (long log = 0; log < LOGS; log = number("SELECT max(number) FROM tern_logs")) {
                 if (log >= Dialect.LOG_TABLES && lateFrom < 0) { // it has messages in several tables by now
@@ -84,6 +92,9 @@ class DatabaseTopicRetentionTest {
             assertThat(session.submit("counting", new TopicExpiry(dialect, KEPT, System::nanoTime).expired()::read)
                             .join())
                     .containsExactly(new ExpiredRows.Count("absent", "plain", sent.size() - left));
+            assertThat(session.submit("counting", new DiscardRows(dialect)::read)
+                            .join())
+                    .isEqualTo(Map.of(DiscardReason.DEAD_LETTER_RETENTION, 1L));
             await().atMost(Duration.ofSeconds(25)).until(() -> handled.size() >= sent.size());
             assertThat(handled).containsExactlyInAnyOrderElementsOf(sent);
             assertThat(rows("sized")).isEqualTo(5);
@@ -139,6 +150,10 @@ class DatabaseTopicRetentionTest {
             mq.admin().putTopic("orders", 2);
             producer.send(Collections.nCopies(2_500, Message.to("orders").body("old")));
             mq.admin().deleteTopic("orders");
+            String late =
+                    "INSERT INTO tern_waiting (part, due, id, sent_at, props, body) VALUES (1, 0, 'late', 0, '{}', ?)";
+            session.submit("committing after the deletion", connection -> dialect.update(connection, late, new byte[1]))
+                    .join();
             producer.send(Message.to("orders").body("new"));
 
             enforce(new JdbcRetention(dialect, "test", Duration.ofDays(7), false, System::nanoTime));
@@ -147,6 +162,10 @@ class DatabaseTopicRetentionTest {
             assertThat(number("SELECT count(*) FROM tern_entry WHERE space = 'deleted-topic'"))
                     .isZero();
             assertThat(stored(mq, "orders")).containsExactly("new");
+            assertThat(session.submit("counting", new DiscardRows(dialect)::read)
+                            .join())
+                    .as("the late message; the others had no group")
+                    .isEqualTo(Map.of(DiscardReason.TOPIC_DELETED, 1L));
         }
     }
 

@@ -28,6 +28,7 @@ import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.StorageUse;
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.backup.BackupStore;
 import io.ternmq.backup.Restore;
 import io.ternmq.jdbc.server.DatabaseKind;
@@ -58,6 +59,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -230,9 +232,7 @@ class RetentionContractTest {
         eventually(() -> assertThat(handled).contains("new2"));
         second.close();
         assertThat(handled).containsOnly("new1", "new2");
-        if (setup == Setup.SERVER || setup == Setup.CLUSTER) {
-            assertThat(discarded("topic-deleted")).isGreaterThan(discardedBefore);
-        }
+        eventually(() -> assertThat(discarded("topic-deleted")).isGreaterThan(discardedBefore));
     }
 
     @OnEachEngine
@@ -317,6 +317,85 @@ class RetentionContractTest {
         assertThat(admin.topicSettings(deadLetters).map(TopicSettings::attributes))
                 .as("for the next dead letters")
                 .contains(Map.of("retention.time", "forever"));
+    }
+
+    @OnEachEngine
+    void discardedMessagesAreCountedByReason(Setup setup) throws Exception {
+        open(setup);
+        Map<String, Double> expected = discards(server);
+        SendReceipt first = send(5).get(0);
+        String slow = group + "-slow";
+        String deleted = group + "-deleted";
+        join(group, Instant.EPOCH);
+        join(slow, Instant.EPOCH);
+        join(deleted, Instant.EPOCH);
+        admin.reset(group, first.partition(), 3);
+        admin.reset(deleted, first.partition(), 1);
+
+        admin.deleteGroup(deleted);
+        admin.deleteGroup(deleted);
+        assertDiscarded(expected, "group-deleted", 4);
+
+        admin.purgeTopic(topic);
+        admin.purgeTopic(topic);
+        assertDiscarded(expected, "purged", 2 + 5);
+
+        send(3);
+        mq.send(Message.to(topic).delay(HOUR));
+        mq.recall(mq.send(Message.to(topic).delay(HOUR)));
+        admin.deleteTopic(topic);
+        admin.deleteTopic(topic);
+        assertDiscarded(expected, "topic-deleted", 3 + 3 + 1);
+
+        admin.putTopic(topic, 1);
+        String deadLetters = admin.deadLetterTopic(group);
+        try (Receiver receiver = mq.receiver(group, topic).open()) {
+            mq.send(Message.to(topic).orderingGroup("a").expireAt(Instant.now().minus(HOUR)));
+            deadLetterOne(receiver, 2);
+            assertDiscarded(expected, "purged", 0);
+            admin.deadLetters(group).purge();
+            assertDiscarded(expected, "purged", 2);
+
+            deadLetterOne(receiver, 1);
+            admin.configureTopic(deadLetters, TopicSettings::retainForever);
+            admin.deadLetters(group).purge(); // keeps the topic this time
+            assertDiscarded(expected, "purged", 1);
+
+            deadLetterOne(receiver, 1);
+        }
+        eventually(() -> {
+            admin.configureTopic(deadLetters, settings -> settings.retention(HOUR)); // a change takes effect at once
+            admin.configureTopic(deadLetters, settings -> settings.retention(Duration.ofSeconds(1)));
+            assertThat(stored(deadLetters)).isEmpty();
+        });
+        assertDiscarded(expected, "dead-letter-retention", 1);
+
+        if (setup.compareTo(Setup.POSTGRESQL) >= 0) {
+            try (TernMQ other = start(setup)) {
+                assertThat(discards(EngineMQ.engineOf(other).serverAdmin())).isEqualTo(expected);
+            }
+        }
+    }
+
+    private void deadLetterOne(Receiver receiver, int total) {
+        send(1);
+        receive(receiver).deadLetter();
+        eventually(() -> assertThat(admin.deadLetters(group).unresolved()).isEqualTo(total));
+    }
+
+    private void assertDiscarded(Map<String, Double> expected, String reason, double count) {
+        expected.merge(reason, count, Double::sum);
+        eventually(() -> assertThat(discards(server)).isEqualTo(expected));
+    }
+
+    /** Leaves out {@code retention}, which may still be deleting from the topics of other tests. */
+    private static Map<String, Double> discards(ServerAdmin source) {
+        List<MetricsSnapshot> metrics = source.monitor().metrics();
+        return Stream.of(DiscardReason.values())
+                .filter(reason -> reason != DiscardReason.RETENTION)
+                .map(DiscardReason::label)
+                .collect(Collectors.toMap(
+                        reason -> reason, reason -> counter(metrics, "ternmq_discarded_messages", reason)));
     }
 
     @OnEachEngine
@@ -494,15 +573,15 @@ class RetentionContractTest {
     }
 
     private double expired() {
-        return counter("ternmq_expired_messages", group);
+        return counter(server.monitor().metrics(), "ternmq_expired_messages", group);
     }
 
     private double discarded(String reason) {
-        return counter("ternmq_discarded_messages", reason);
+        return counter(server.monitor().metrics(), "ternmq_discarded_messages", reason);
     }
 
-    private double counter(String name, String label) {
-        return server.monitor().metrics().stream()
+    private static double counter(List<MetricsSnapshot> metrics, String name, String label) {
+        return metrics.stream()
                 .flatMap(snapshot -> snapshot.families().stream())
                 .filter(family -> family.name().equals(name))
                 .flatMap(family -> family.samples().stream())

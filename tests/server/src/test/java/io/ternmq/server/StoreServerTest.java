@@ -138,6 +138,13 @@ class StoreServerTest {
             python.destroy();
         }
         assertThat(b.text("GET", "/metrics", "")).contains("rocketmq_consumer_lag_messages", "jvm_memory_used_bytes");
+        try (TernMQ application = TernMQ.open(servers.url())) {
+            application.send(Message.to("orders").delay(Duration.ofHours(1)));
+            application.admin().deleteTopic("orders");
+        }
+        assertThat(List.of(a, b))
+                .allSatisfy(server -> assertThat(server.text("GET", "/metrics", ""))
+                        .containsPattern("ternmq_discarded_messages_total\\S*\"topic-deleted\"\\S* 1(\\.0)?\n"));
         assertThat(b.text("GET", "settings", "")).contains("store.url").doesNotContain("?user=", "&user=");
     }
 

@@ -25,6 +25,7 @@ import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
 import io.ternmq.jdbc.consume.LiveMember;
 import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.topic.DiscardRows;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.protocol.attribute.TopicRetention;
 import java.time.Duration;
@@ -239,9 +240,12 @@ final class DatabaseMonitorAdmin implements MonitorAdmin {
         QueueSeries.beginExpired(metrics);
         var expired = context.sql().call(context.parts().expiry().expired()::read);
         expired.forEach(count -> QueueSeries.expired(metrics, count.group(), count.topic(), count.messages()));
-        long expiredCount =
-                expired.stream().mapToLong(count -> count.messages()).sum();
-        QueueSeries.discarded(metrics, Map.of(DiscardReason.RETENTION, expiredCount));
+        if (context.parts().dialect().version() >= 3) { // an older schema has no counts, and zeros would mislead
+            Map<DiscardReason, Long> discarded =
+                    context.sql().call(new DiscardRows(context.parts().dialect())::read);
+            expired.forEach(count -> discarded.merge(DiscardReason.RETENTION, count.messages(), Long::sum));
+            QueueSeries.discarded(metrics, discarded);
+        }
         metrics.gauge("rocketmq_consumer_connections", "Connected consumers");
         context.progress()
                 .members()

@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.retention;
 
 import io.ternmq.BusyException;
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.jdbc.consume.StoredProgress;
 import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.retention.PartitionSpans.Row;
@@ -8,6 +9,8 @@ import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.state.Entry;
 import io.ternmq.jdbc.state.EntryRows;
 import io.ternmq.jdbc.topic.DeletedPartitions;
+import io.ternmq.jdbc.topic.DiscardRows;
+import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.StoredAttributes;
 import io.ternmq.protocol.attribute.TopicRetention;
@@ -57,6 +60,7 @@ public final class TopicExpiry {
     private final PartitionSpans spans;
     private final PartitionLimits limits;
     private final ExpiredRows expired;
+    private final DiscardRows discards;
     private final EntryRows entries;
     private final LogTableReader log;
 
@@ -68,6 +72,7 @@ public final class TopicExpiry {
         this.spans = new PartitionSpans(dialect);
         this.limits = new PartitionLimits(dialect);
         this.expired = new ExpiredRows(dialect);
+        this.discards = new DiscardRows(dialect);
         this.entries = new EntryRows(dialect);
         this.log = new LogTableReader(dialect);
     }
@@ -188,18 +193,21 @@ public final class TopicExpiry {
             }
             pinRetried(connection, number);
             List<ExpiredRows.Count> lost = new ArrayList<>();
+            long deadLetterCount = 0;
             Map<Integer, Map<String, Map<Integer, Long>>> offsets = new HashMap<>();
             List<Row> rows = spans.where(connection, "p.earlier LIKE ?", number + ":%");
             for (Row row : rows) {
                 long next = row.part().spans().get(1).begin();
                 if (next > row.part().begin()) {
                     if (!offsets.containsKey(row.topic())) {
-                        offsets.put(row.topic(), committed(connection, row.topic()));
+                        offsets.put(row.topic(), discards.committed(connection, row.topic()));
                     }
                     addLost(lost, row.part(), next, offsets.getOrDefault(row.topic(), Map.of()));
+                    deadLetterCount += deadLettersBefore(row.part(), next);
                 }
             }
             expired.add(connection, lost);
+            discards.add(connection, DiscardReason.DEAD_LETTER_RETENTION, deadLetterCount);
         }
         for (Row row : spans.where(connection, "p.log >= " + PartitionSpans.PINNED)) {
             if (row.part().spans().stream().anyMatch(span -> (span.log() - number) % Dialect.LOG_TABLES == 0)) {
@@ -258,18 +266,6 @@ public final class TopicExpiry {
         throw busy();
     }
 
-    /** Returns the committed offsets in a topic, by group name and partition id. */
-    private Map<String, Map<Integer, Long>> committed(Connection connection, int topic) throws SQLException {
-        record Claim(String group, int part, long done) {}
-        String select = "SELECT g.name, c.part, c.done FROM $progress c JOIN tern_part p ON p.id = c.part"
-                + " JOIN tern_grp g ON g.id = c.grp WHERE p.topic = ?";
-        Map<String, Map<Integer, Long>> offsets = new HashMap<>();
-        dialect.query(connection, select, row -> new Claim(row.getString(1), row.getInt(2), row.getLong(3)), topic)
-                .forEach(claim -> offsets.computeIfAbsent(claim.group(), any -> new HashMap<>())
-                        .put(claim.part(), claim.done()));
-        return offsets;
-    }
-
     /** Returns false if time ran out before a partition's size was fully counted. */
     private boolean expire(Connection connection, List<Row> rows, boolean hasLease, BooleanSupplier hasTime)
             throws SQLException {
@@ -277,7 +273,7 @@ public final class TopicExpiry {
             return true;
         }
         Map<String, Map<Integer, Long>> offsets =
-                committed(connection, rows.get(0).topic());
+                discards.committed(connection, rows.get(0).topic());
         Map<Integer, Long> retried =
                 retried(connection, "p.topic = ?", rows.get(0).topic());
         long nowMs = dialect.number(connection, "SELECT $now").orElseThrow();
@@ -305,6 +301,7 @@ public final class TopicExpiry {
                 continue;
             }
             addLost(lost, part, first, offsets);
+            discards.add(connection, DiscardReason.DEAD_LETTER_RETENTION, deadLettersBefore(part, first));
             if (tally != null) {
                 limits.store(connection, part, tally);
             }
@@ -335,11 +332,15 @@ public final class TopicExpiry {
     private static void addLost(
             List<ExpiredRows.Count> lost, JdbcPartition part, long first, Map<String, Map<Integer, Long>> offsets) {
         offsets.forEach((group, byPart) -> {
-            long count = first - Math.max(part.begin(), byPart.getOrDefault(part.id(), 0L));
+            long count = DiscardRows.unconsumed(part, first, byPart);
             if (count > 0) {
                 lost.add(new ExpiredRows.Count(group, part.partition().topic(), count));
             }
         });
+    }
+
+    private static long deadLettersBefore(JdbcPartition part, long first) {
+        return JdbcNames.isDeadLetterTopic(part.partition().topic()) ? first - part.begin() : 0;
     }
 
     private boolean beginAt(Connection connection, Row row, long offset) throws SQLException {
@@ -355,22 +356,33 @@ public final class TopicExpiry {
 
     /** Purges a topic, and returns the number of messages purged. Their rows are deleted later, by {@link #enforce}. */
     public long purge(Connection connection, int topic) throws SQLException {
+        Collection<Map<Integer, Long>> groups =
+                discards.committed(connection, topic).values();
         long count = 0;
         for (Row row : spans.where(connection, "t.id = ?", topic)) {
             count += purge(
                     connection,
                     row.part().id(),
-                    log.range(connection, row.part()).end());
+                    log.range(connection, row.part()).end(),
+                    groups);
         }
         return count;
     }
 
-    private long purge(Connection connection, int part, long end) throws SQLException {
+    private long purge(Connection connection, int part, long end, Collection<Map<Integer, Long>> groups)
+            throws SQLException {
         for (int tries = 0; tries < TRIES_MAX; tries++) {
             List<Row> found = spans.where(connection, "p.id = ?", part);
             long count = found.isEmpty() ? 0 : end - found.get(0).part().begin();
-            if (count <= 0 || beginAt(connection, found.get(0), end)) {
-                return Math.max(0, count);
+            if (count <= 0) {
+                return 0;
+            }
+            if (beginAt(connection, found.get(0), end)) {
+                discards.add(
+                        connection,
+                        DiscardReason.PURGED,
+                        DiscardRows.owed(found.get(0).part(), end, groups));
+                return count;
             }
         }
         throw busy();

@@ -42,6 +42,10 @@ public final class JdbcNames {
         return topic.startsWith(RETRY_PREFIX) || topic.startsWith(DEAD_LETTER_PREFIX);
     }
 
+    public static boolean isDeadLetterTopic(String topic) {
+        return topic.startsWith(DEAD_LETTER_PREFIX);
+    }
+
     public static void checkGroup(String group) {
         check("group", group, DERIVED_CHARS_MAX - RETRY_PREFIX.length());
     }

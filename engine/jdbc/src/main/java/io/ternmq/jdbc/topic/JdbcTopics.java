@@ -2,6 +2,7 @@ package io.ternmq.jdbc.topic;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.engine.StaleRouteException;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
@@ -287,17 +288,24 @@ public final class JdbcTopics {
             if (topic == null) {
                 return false;
             }
+            var discards = new DiscardRows(dialect);
+            long owedCount = discards.owedBy(connection, topic);
+            long waitingCount = 0;
             new DeletedPartitions(dialect).add(connection, topic);
             boolean deleted = dialect.update(connection, "DELETE FROM tern_topic WHERE id = ?", topic.id()) == 1;
             for (JdbcPartition part : topic.parts()) {
                 dialect.update(connection, "DELETE FROM tern_part WHERE id = ?", part.id());
-                dialect.deleteUnlocked(connection, "tern_waiting", List.of("seq"), "part = " + part.id());
+                waitingCount +=
+                        dialect.deleteUnlocked(connection, "tern_waiting", List.of("seq"), "part = " + part.id());
                 deleteProgress(connection, "part", part.id());
                 new FailureRows(dialect).deletePartition(connection, part.id());
             }
             topicAttributes.delete(connection, topic.id());
             fences.delete(connection, topic.id());
             evict(name);
+            // deleting the topic is how dead letters are purged
+            var reason = JdbcNames.isDeadLetterTopic(name) ? DiscardReason.PURGED : DiscardReason.TOPIC_DELETED;
+            discards.add(connection, reason, waitingCount + (deleted ? owedCount : 0));
             return deleted;
         });
     }
@@ -312,6 +320,13 @@ public final class JdbcTopics {
                 && !properties.containsKey(PropertyNames.DEAD_LETTER_RETRIES) // its origin may be the dead letter
                 && partOf(properties.get(PropertyNames.ORIGIN_MESSAGE_ID)).orElse(Integer.MAX_VALUE)
                         < topic.parts().get(0).id();
+    }
+
+    /** Counts retries that their group has skipped for {@link #isRetryOfDeleted}. */
+    public CompletableFuture<Void> countRetriesOfDeleted(int count) {
+        return session.run(
+                "counting discarded retries",
+                connection -> new DiscardRows(dialect).add(connection, DiscardReason.TOPIC_DELETED, count));
     }
 
     /**
@@ -500,6 +515,8 @@ public final class JdbcTopics {
             if (group == null) {
                 return false;
             }
+            var discards = new DiscardRows(dialect);
+            long owedCount = discards.owedTo(connection, group);
             groups.remove(name);
             boolean deleted = dialect.update(connection, "DELETE FROM tern_grp WHERE id = ?", group.id()) == 1;
             deleteProgress(connection, "grp", group.id());
@@ -512,6 +529,7 @@ public final class JdbcTopics {
                         Group.PERMITS_SPACE,
                         Integer.toString(group.id()));
             }
+            discards.add(connection, DiscardReason.GROUP_DELETED, deleted ? owedCount : 0);
             return deleted;
         });
     }
