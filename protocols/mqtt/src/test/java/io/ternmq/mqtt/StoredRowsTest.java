@@ -3,11 +3,12 @@ package io.ternmq.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.mqtt.connection.MqttConnectionLimits;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.protocol.legacy.LegacyKeys;
-import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateType;
 import io.ternmq.pubsub.TopicRules;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
@@ -17,7 +18,6 @@ import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommands;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import org.eclipse.paho.mqttv5.common.MqttException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,8 +35,7 @@ class StoredRowsTest {
 
     @BeforeEach
     void start(@TempDir Path folder) {
-        var memory = new MemoryBudget(311_000_000); // 510 settings of 60 KB nearly fill its share for metadata
-        server = new MqttFixture(folder, MqttConnectionLimits.DEFAULT, SessionLimits.DEFAULT, List.of(), memory);
+        server = new MqttFixture(folder);
     }
 
     @AfterEach
@@ -91,9 +90,10 @@ class StoredRowsTest {
     @Test
     void retainedMessagesLeaveRoomForOtherSettings() throws Exception {
         String filler = "x".repeat(60_000);
-        for (int i = 0; i < 510; i++) {
-            Command command =
-                    StateCommands.putSetting(new SettingKey("test", "filler-" + i), filler, Outcome.ignored());
+        StateType<String> rows = StateType.of(StateKind.GROUP_MEMBER, String.class);
+        int count = LimitKind.TABLE_BYTES.max() / 100 * 92 / filler.length(); // the limit follows the heap
+        for (int i = 0; i < count; i++) {
+            Command command = StateCommands.put(rows.key("filler", "row-" + i), filler, Outcome.ignored());
             await().pollDelay(Duration.ZERO)
                     .pollInSameThread()
                     .until(() -> server.broker().shard().submit(command));
@@ -104,7 +104,6 @@ class StoredRowsTest {
             client.client.publish("jobs/1", new byte[1], 1, true);
         }
 
-        assertThat(server.broker().catalog().settings().keySet()).hasSizeGreaterThan(510);
         assertThat(server.rows("retained/")).isEmpty();
         assertThat(server.stored("jobs")).isZero();
 
