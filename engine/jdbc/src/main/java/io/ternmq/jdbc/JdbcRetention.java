@@ -6,6 +6,7 @@ import io.ternmq.jdbc.retention.TopicExpiry;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.topic.DiscardRows;
+import io.ternmq.jdbc.sql.SqlTransaction;
 import io.ternmq.protocol.limit.DutyCycle;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -159,7 +160,7 @@ final class JdbcRetention {
             dialect.rollOver(connection, each.number(), newest.number());
         }
         if (logs.size() > 1 && logs.get(1).ageMs() > retentionMs) {
-            empty(connection, logs.get(0).number());
+            empty(connection, logs.get(0).number(), logs.get(1));
         }
         if (nanoTime.getAsLong() - nextCleanupNanos >= 0) {
             long beganNanos = nanoTime.getAsLong();
@@ -170,7 +171,7 @@ final class JdbcRetention {
         return true;
     }
 
-    private void empty(Connection connection, long number) throws SQLException {
+    private void empty(Connection connection, long number, LogRow next) throws SQLException {
         Set<Integer> kept = topics.beforeEmptying(connection, number);
         String entry = number + ":[0-9]+ ?";
         dialect.update(
@@ -178,15 +179,29 @@ final class JdbcRetention {
                 "UPDATE tern_part SET earlier = regexp_replace(earlier, ?, '') WHERE earlier LIKE ?",
                 "^" + entry,
                 number + ":%");
-        isUnfinished = !table.empty(connection, number, kept);
+        // A proxy may switch to a promoted standby that lacks the next log, and still appends to this one.
+        String hasNext = "EXISTS (SELECT 1 FROM tern_logs WHERE number = " + next.number() + " AND began = "
+                + next.beganMs() + ")";
+        isUnfinished = !table.empty(connection, number, kept, hasNext)
+                || !SqlTransaction.run(connection, open -> release(open, number, kept, hasNext));
         if (isUnfinished) {
             return;
         }
-        dialect.update(connection, "DELETE FROM tern_logs WHERE number = ?", number);
         LOG.info(
                 "Retention emptied log table {}: its messages were older than {}",
                 number,
                 Duration.ofMillis(retentionMs));
+    }
+
+    /** Frees a log's table for a later log. Returns false if a failover has lost a step of emptying it. */
+    private boolean release(Connection transaction, long number, Set<Integer> kept, String hasNext)
+            throws SQLException {
+        String isUnused = "SELECT 1 FROM tern_logs WHERE number = ? AND " + hasNext
+                + " AND NOT EXISTS (SELECT 1 FROM tern_part WHERE log = ? OR earlier LIKE ?)";
+        return table.confirmEmpty(transaction, number, kept)
+                && dialect.number(transaction, isUnused, number, number, number + ":%")
+                        .isPresent()
+                && dialect.update(transaction, "DELETE FROM tern_logs WHERE number = ?", number) == 1;
     }
 
     private void cleanUp(Connection connection) throws SQLException {

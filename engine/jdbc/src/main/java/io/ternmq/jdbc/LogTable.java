@@ -47,23 +47,35 @@ final class LogTable {
      * Empties a log table, or a part of it. Returns false if rows remain to be deleted by another call.
      *
      * @param kept the ids of the partitions whose rows stay
+     * @param condition in SQL; each statement deletes only if it is true
      */
-    boolean empty(Connection connection, long number, Set<Integer> kept) throws SQLException {
+    boolean empty(Connection connection, long number, Set<Integer> kept, String condition) throws SQLException {
         String table = Dialect.logTable(number);
         if (number != deletingLog) {
-            if (truncates && kept.isEmpty() && truncate(connection, table)) {
+            if (truncates && kept.isEmpty() && truncate(connection, table, condition)) {
                 return true;
             }
             deletingLog = number;
             resumeAt = START;
         }
-        return delete(connection, table, kept);
+        return delete(connection, table, kept, condition);
+    }
+
+    /** Returns whether only the kept rows remain. If not, the next deletion starts from the beginning. */
+    boolean confirmEmpty(Connection connection, long number, Set<Integer> kept) throws SQLException {
+        deletingLog = -1;
+        String table = Dialect.logTable(number);
+        RowKey next = find(connection, table, START);
+        while (next != null && kept.contains(next.part())) {
+            next = find(connection, table, new RowKey(next.part(), Long.MAX_VALUE));
+        }
+        return next == null;
     }
 
     /** Returns false if the user lacks the privilege. */
-    private boolean truncate(Connection connection, String table) throws SQLException {
+    private boolean truncate(Connection connection, String table, String condition) throws SQLException {
         try {
-            dialect.truncate(connection, table);
+            dialect.truncate(connection, table, condition);
             return true;
         } catch (SQLException e) {
             if (!SqlFailures.isForbidden(e)) {
@@ -84,7 +96,8 @@ final class LogTable {
     }
 
     /** Deletes in primary key order, so that dead rows are scanned only once. */
-    private boolean delete(Connection connection, String table, Set<Integer> kept) throws SQLException {
+    private boolean delete(Connection connection, String table, Set<Integer> kept, String condition)
+            throws SQLException {
         long beganNanos = nanoTime.getAsLong();
         RowKey next = find(connection, table, resumeAt);
         while (next != null) {
@@ -93,7 +106,7 @@ final class LogTable {
                 next = find(connection, table, resumeAt);
                 continue;
             }
-            String delete = "DELETE FROM " + table + " WHERE part = ? AND pos >= ? AND pos < ?";
+            String delete = "DELETE FROM " + table + " WHERE part = ? AND pos >= ? AND pos < ? AND " + condition;
             dialect.update(connection, delete, next.part(), next.pos(), next.pos() + ROWS);
             resumeAt = new RowKey(next.part(), next.pos() + ROWS);
             if (nanoTime.getAsLong() - beganNanos > DELETING_NANOS) {

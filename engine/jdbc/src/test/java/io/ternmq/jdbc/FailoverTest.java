@@ -1,8 +1,10 @@
 package io.ternmq.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.BusyException;
 import io.ternmq.Message;
 import io.ternmq.MessageSelection;
 import io.ternmq.Reader;
@@ -11,9 +13,13 @@ import io.ternmq.ReceivedMessage;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.jdbc.outbox.OutboxSettings;
+import io.ternmq.jdbc.retention.TopicExpiry;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.jdbc.server.Queries;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.MySqlDialect;
+import io.ternmq.jdbc.sql.PostgresDialect;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.spi.Address;
 import io.ternmq.spi.OpenOptions;
@@ -52,6 +58,8 @@ class FailoverTest {
 
     /** The relay deletes so many rows as a range, and reads the next page while it sends them. */
     private static final int LONG_PAGE = 210;
+
+    private static final Duration RETENTION = Duration.ofDays(7);
 
     private DatabaseKind kind = DatabaseKind.POSTGRESQL;
     private String url = "";
@@ -120,7 +128,7 @@ class FailoverTest {
         use(database, "fo_" + driver + "_"); // MariaDB's driver on MySQL calls the stored procedure
         url = url.replaceFirst("jdbc:\\w+", "jdbc:" + driver)
                 + (kind == DatabaseKind.MYSQL && driver.equals("mariadb") ? "&sslMode=disable" : "");
-        try (TernMQ mq = EngineMQ.of(engine(prefix, NO_FAULT, false), OpenOptions.NONE)) {
+        try (TernMQ mq = sender()) {
             mq.admin().putTopic("orders", 1);
             mq.admin().putTopic("others", 1);
             commit(mq, List.of("new"));
@@ -166,9 +174,7 @@ class FailoverTest {
     @CsvSource({"POSTGRESQL, true", "MARIADB, false", "MYSQL, true"})
     void messagesFromBeforeAStepBackDoNotWaitForTheClock(DatabaseKind database, boolean isOutbox) throws SQLException {
         use(database, "fo_wait_");
-        try (TernMQ mq = isOutbox
-                ? outbox(false, NO_FAULT, NO_FAULT)
-                : EngineMQ.of(engine(prefix, NO_FAULT, false), OpenOptions.NONE)) {
+        try (TernMQ mq = isOutbox ? outbox(false, NO_FAULT, NO_FAULT) : sender()) {
             commit(mq, texts("earlier", 3));
         }
         execute("UPDATE $waiting SET due = due + " + HOUR_MS);
@@ -229,6 +235,103 @@ class FailoverTest {
             connection.commit();
             assertThat(waiting()).isOne();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POSTGRESQL, true", "POSTGRESQL, false", "MARIADB, true", "MARIADB, false", "MYSQL, true"})
+    void aLostPurgeOrDeletionRemovesNoNewMessages(DatabaseKind database, boolean isPurge) throws SQLException {
+        use(database, "fo_gone_" + isPurge + "_");
+        try (TernMQ mq = sender()) {
+            send(mq, List.of("old"));
+            copyToStandby("topic", "part", "entry", "log_0");
+            send(mq, texts("lost", 3));
+            if (isPurge) {
+                mq.admin().purgeTopic("orders");
+            } else {
+                mq.admin().deleteTopic("orders");
+            }
+        }
+
+        try (Connection connection = connect(before(1, "DELETE FROM .*log_0", () -> {
+            restoreAndSend(List.of("new"), "topic", "part", "entry", "log_0");
+        }))) {
+            boolean unused =
+                    isPurge ? expiry().enforce(connection, 1, false) : expiry().deleteRowsOfDeleted(connection);
+        }
+        assertStored("old", "new");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    void aPurgeOfLostMessagesHidesNoLaterOnes(DatabaseKind database) throws SQLException {
+        use(database, "fo_hide_");
+        try (TernMQ mq = sender();
+                Connection connection = connect(before(1, "UPDATE .*part SET", () -> restore("part", "log_0")))) {
+            send(mq, List.of("old"));
+            copyToStandby("part", "log_0");
+            send(mq, texts("lost", 3));
+
+            assertThatThrownBy(() -> expiry().purge(connection, 1)).isInstanceOf(BusyException.class);
+            send(mq, List.of("new"));
+        }
+        assertStored("old", "new");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    void theRetentionOfLostMessagesRemovesNoNewOnes(DatabaseKind database) throws SQLException {
+        use(database, "fo_expire_");
+        try (TernMQ mq = sender()) {
+            mq.admin().putTopic("orders", 1, Map.of("retention.time", "1h"));
+            copyToStandby("part", "log_0");
+            send(mq, texts("lost", 2));
+        }
+        execute("UPDATE $log_0 SET stored_at = 1");
+
+        try (Connection connection =
+                connect(before(1, "UPDATE .*part SET", () -> restoreAndSend(texts("new", 2), "part", "log_0")))) {
+            boolean unused = expiry().enforce(connection, 1, false);
+        }
+        assertStored("new 0", "new 1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POSTGRESQL, true", "POSTGRESQL, false", "MARIADB, true", "MYSQL, false"})
+    void aLogTableIsNotEmptiedIfItsRolloverWasLost(DatabaseKind database, boolean truncates) throws SQLException {
+        use(database, "fo_turn_" + truncates + "_");
+        try (TernMQ mq = sender()) {
+            send(mq, List.of("old"));
+        }
+        copyToStandby("logs", "part");
+        execute("INSERT INTO $logs VALUES (1, 1)");
+
+        try (Connection connection =
+                connect(after(1, "regexp_replace", () -> restoreAndSend(List.of("new"), "logs", "part")))) {
+            new JdbcRetention(dialect(), "test", RETENTION, truncates, () -> 0).enforce(connection);
+        }
+        assertStored("old", "new");
+        assertThat(Queries.number(url, "SELECT count(*) FROM " + prefix + "logs WHERE number = 0"))
+                .isOne();
+    }
+
+    @Test
+    void aLogTableWhoseEmptyingWasLostIsEmptiedAgain() throws SQLException {
+        use(DatabaseKind.POSTGRESQL, "fo_left_");
+        try (TernMQ mq = sender()) {
+            send(mq, List.of("old"));
+        }
+        copyToStandby("log_0");
+        execute("INSERT INTO $logs VALUES (1, 1)");
+        var retention = new JdbcRetention(dialect(), "test", RETENTION, false, () -> 0);
+
+        try (Connection connection = connect(after(1, "DELETE FROM .*log_0", () -> restore("log_0")))) {
+            retention.enforce(connection);
+            retention.enforce(connection);
+        }
+        assertThat(Queries.number(url, "SELECT count(*) FROM " + prefix + "log_0"))
+                .isZero();
+        assertThat(Queries.number(url, "SELECT min(number) FROM " + prefix + "logs"))
+                .isOne();
     }
 
     @Tag("soak")
@@ -315,6 +418,25 @@ class FailoverTest {
         execute("BEGIN", "DELETE FROM $waiting", "INSERT INTO $waiting SELECT * FROM $standby", "COMMIT");
     }
 
+    private void copyToStandby(String... tables) {
+        for (String table : tables) {
+            execute("CREATE TABLE $standby_" + table + " AS SELECT * FROM $" + table);
+        }
+    }
+
+    private void restore(String table, String... others) {
+        for (String each : concat(List.of(table), List.of(others))) {
+            execute("DELETE FROM $" + each, "INSERT INTO $" + each + " SELECT * FROM $standby_" + each);
+        }
+    }
+
+    private void restoreAndSend(List<String> texts, String table, String... others) {
+        restore(table, others);
+        try (TernMQ mq = sender()) {
+            send(mq, texts);
+        }
+    }
+
     private void shiftClock(long ms) {
         execute("CREATE OR REPLACE FUNCTION $now() RETURNS bigint LANGUAGE sql AS"
                 + " 'SELECT floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint + " + ms + "'");
@@ -327,6 +449,33 @@ class FailoverTest {
 
     private long waiting() throws SQLException {
         return Queries.number(url, "SELECT count(*) FROM " + prefix + "waiting");
+    }
+
+    private Connection connect(SqlProxy.Interceptor fault) throws SQLException {
+        return new SqlProxy(url).intercepting(fault).connect();
+    }
+
+    private Dialect dialect() {
+        return kind.isPostgres() ? new PostgresDialect(prefix, 3) : MySqlDialect.of(prefix, 3);
+    }
+
+    private TopicExpiry expiry() {
+        return new TopicExpiry(dialect(), RETENTION, () -> 0);
+    }
+
+    /** It moves no waiting messages. */
+    private TernMQ sender() {
+        return EngineMQ.of(engine(prefix, NO_FAULT, false), OpenOptions.NONE);
+    }
+
+    private static void send(TernMQ mq, List<String> texts) {
+        texts.forEach(text -> mq.send(Message.to("orders").body(text)));
+    }
+
+    private void assertStored(String... texts) {
+        try (TernMQ mq = sender()) {
+            assertThat(stored(mq)).containsExactly(texts);
+        }
     }
 
     private TernMQ queue(SqlProxy.Interceptor fault) {

@@ -198,7 +198,8 @@ public final class LogTableReader {
         return rows.isEmpty() ? null : rows.get(0);
     }
 
-    Optional<ReadHistory.Sample> sample(Connection connection, JdbcPartition part, long position) throws SQLException {
+    public Optional<ReadHistory.Sample> sample(Connection connection, JdbcPartition part, long position)
+            throws SQLException {
         String select =
                 "SELECT sent_at, stored_at FROM " + part.spanOf(position).table() + " WHERE part = ? AND pos = ?";
         return dialect.first(

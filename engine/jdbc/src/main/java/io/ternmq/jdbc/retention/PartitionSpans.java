@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.retention;
 
+import io.ternmq.jdbc.read.ReadHistory.Sample;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.Span;
@@ -55,16 +56,22 @@ final class PartitionSpans {
     /**
      * Advances a partition's first offset, at most to its end offset.
      *
-     * @return false if its row has changed since it was read
+     * @param seen the last message before the offset, or a later one. A promoted standby that lacks it may give the
+     *     offsets to new messages
+     * @return false if its row has changed since it was read, or that message is gone
      */
-    boolean beginAt(Connection connection, Row row, long offset) throws SQLException {
+    boolean beginAt(Connection connection, Row row, long offset, Sample seen) throws SQLException {
         List<Span> spans = new ArrayList<>();
         for (Span span : row.part().spans()) {
             if (row.part().endOf(span) > offset) {
                 spans.add(new Span(span.log(), Math.max(span.begin(), offset)));
             }
         }
-        return replace(connection, row, spans);
+        String isStored =
+                " AND EXISTS (SELECT 1 FROM " + row.part().spanOf(seen.pos()).table() + " WHERE part = "
+                        + row.part().id() + " AND pos = " + seen.pos() + " AND sent_at = " + seen.sentMs()
+                        + " AND stored_at = " + seen.storedMs() + ")";
+        return replace(connection, row, spans, isStored);
     }
 
     /** Returns false if the partition's row has changed since it was read. */
@@ -75,13 +82,14 @@ final class PartitionSpans {
                 row.part().spans().stream()
                         .filter(span -> row.part().endOf(span) > span.begin())
                         .map(span -> new Span(span.log() + PINNED, span.begin()))
-                        .toList());
+                        .toList(),
+                "");
     }
 
-    private boolean replace(Connection connection, Row row, List<Span> spans) throws SQLException {
+    private boolean replace(Connection connection, Row row, List<Span> spans, String condition) throws SQLException {
         Span last = spans.get(spans.size() - 1);
         String update = "UPDATE tern_part SET log = ?, first = ?, earlier = ?"
-                + " WHERE id = ? AND log = ? AND first = ? AND earlier = ?";
+                + " WHERE id = ? AND log = ? AND first = ? AND earlier = ?" + condition;
         String earlier = spans.subList(0, spans.size() - 1).stream()
                 .map(span -> span.log() + ":" + span.begin())
                 .collect(Collectors.joining(" "));

@@ -4,6 +4,7 @@ import io.ternmq.BusyException;
 import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.jdbc.consume.StoredProgress;
 import io.ternmq.jdbc.read.LogTableReader;
+import io.ternmq.jdbc.read.ReadHistory.Sample;
 import io.ternmq.jdbc.retention.PartitionSpans.Row;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.state.Entry;
@@ -269,7 +270,9 @@ public final class TopicExpiry {
     /** Returns false if time ran out before a partition's size was fully counted. */
     private boolean expire(Connection connection, List<Row> rows, boolean hasLease, BooleanSupplier hasTime)
             throws SQLException {
-        if (rows.isEmpty()) {
+        // Read first, so that all later reads describe these messages if the database still has them at the end.
+        Map<Integer, Sample> newest = newest(connection, rows);
+        if (newest.isEmpty()) {
             return true;
         }
         Map<String, Map<Integer, Long>> offsets =
@@ -282,14 +285,19 @@ public final class TopicExpiry {
         for (Row row : rows) {
             JdbcPartition part = row.part();
             TopicRetention retention = row.retention();
-            long end = log.range(connection, part).end();
+            Sample last = newest.get(part.id());
+            if (last == null) {
+                continue;
+            }
+            long end = last.pos() + 1;
             long timeMs = retention.timeMsOr(hasLease && row.isPinned() ? defaultMs : TopicRetention.UNLIMITED);
             long first = timeMs == TopicRetention.UNLIMITED
                     ? part.begin()
                     : limits.storedBefore(connection, part, end, nowMs - timeMs);
             first = Math.max(part.begin(), Math.min(first, retried.getOrDefault(part.id(), first)));
             if (retention.untilConsumed()) {
-                first = Math.max(first, consumed(part, end, offsets.values()));
+                long consumed = consumed(part, log.range(connection, part).end(), offsets.values());
+                first = Math.max(first, Math.min(end, consumed));
             }
             PartitionLimits.Tally tally = null;
             if (retention.bytes() != TopicRetention.UNLIMITED) {
@@ -297,7 +305,7 @@ public final class TopicExpiry {
                 first = tally.first();
                 isDone &= tally.end() == end && (first == part.begin() || hasTime.getAsBoolean());
             }
-            if (first > part.begin() && !(isUnchanged(connection, row) && beginAt(connection, row, first))) {
+            if (first > part.begin() && !(isUnchanged(connection, row) && beginAt(connection, row, first, last))) {
                 continue;
             }
             addLost(lost, part, first, offsets);
@@ -308,6 +316,19 @@ public final class TopicExpiry {
         }
         expired.add(connection, lost);
         return isDone;
+    }
+
+    /** Returns the last message of each partition that has one, by its id. */
+    private Map<Integer, Sample> newest(Connection connection, List<Row> rows) throws SQLException {
+        Map<Integer, Sample> newest = new HashMap<>();
+        for (Row row : rows) {
+            JdbcPartition part = row.part();
+            long end = log.range(connection, part).end();
+            if (end > part.begin()) {
+                log.sample(connection, part, end - 1).ifPresent(last -> newest.put(part.id(), last));
+            }
+        }
+        return newest;
     }
 
     /**
@@ -344,12 +365,21 @@ public final class TopicExpiry {
     }
 
     private boolean beginAt(Connection connection, Row row, long offset) throws SQLException {
-        if (!spans.beginAt(connection, row, offset)) {
+        Optional<Sample> last = log.sample(connection, row.part(), offset - 1);
+        return last.isPresent() && beginAt(connection, row, offset, last.get());
+    }
+
+    private boolean beginAt(Connection connection, Row row, long offset, Sample seen) throws SQLException {
+        if (!spans.beginAt(connection, row, offset, seen)) {
             return false;
         }
         if (dialect.version() >= 3) {
             entries.update(
-                    connection, TRIMMED, Integer.toString(row.part().id()), old -> Optional.of(Long.toString(offset)));
+                    connection,
+                    TRIMMED,
+                    Integer.toString(row.part().id()),
+                    old -> Optional.of(Long.toString(
+                            Math.max(offset, old.map(Long::parseLong).orElse(0L)))));
         }
         return true;
     }
@@ -394,30 +424,33 @@ public final class TopicExpiry {
 
     /**
      * Deletes in ascending order, because on PostgreSQL an append derives the next offset from the partition's last
-     * row.
+     * row. Each statement requires the mark, because a proxy may switch to a promoted standby that lacks it, and has
+     * new messages at these offsets.
      */
     private boolean deleteRows(Connection connection, JdbcPartition part, BooleanSupplier hasTime) throws SQLException {
         Optional<Entry> mark = entries.get(connection, TRIMMED, Integer.toString(part.id()));
         if (mark.isEmpty()) {
             return true;
         }
+        long markedEnd = Long.parseLong(mark.get().value());
+        long end = Math.min(part.begin(), markedEnd);
+        String ifMarked = " AND " + EntryRows.isStored(TRIMMED, mark.get());
         for (int number = 0; number < Dialect.LOG_TABLES; number++) {
             String rows = " FROM " + Dialect.logTable(number) + " WHERE part = ? AND pos >= ? AND pos < ?";
             String select = "SELECT pos" + rows + " ORDER BY pos LIMIT 1";
-            for (long from = 0; from < part.begin(); ) {
-                List<Long> next =
-                        dialect.query(connection, select, row -> row.getLong(1), part.id(), from, part.begin());
+            for (long from = 0; from < end; ) {
+                List<Long> next = dialect.query(connection, select, row -> row.getLong(1), part.id(), from, end);
                 if (next.isEmpty()) {
                     break;
                 }
-                from = Math.min(part.begin(), next.get(0) + ROWS);
-                dialect.update(connection, "DELETE" + rows, part.id(), next.get(0), from);
+                from = Math.min(end, next.get(0) + ROWS);
+                dialect.update(connection, "DELETE" + rows + ifMarked, part.id(), next.get(0), from);
                 if (!hasTime.getAsBoolean()) {
                     return false;
                 }
             }
         }
-        return Long.parseLong(mark.get().value()) > part.begin()
+        return markedEnd > part.begin()
                 || entries.delete(
                         connection, TRIMMED, mark.get().name(), mark.get().version());
     }

@@ -205,6 +205,7 @@ public interface Dialect extends Statements {
      * Truncates a table with a short lock timeout.
      *
      * @param table its name with the default prefix
+     * @param condition nothing happens unless it is true on the same server; as for {@link #sql}
      */
-    void truncate(Connection connection, String table) throws SQLException;
+    void truncate(Connection connection, String table, String condition) throws SQLException;
 }

@@ -270,12 +270,17 @@ public abstract sealed class MySqlDialect implements Dialect permits MySqlProced
     }
 
     @Override
-    public void truncate(Connection connection, String table) throws SQLException {
+    public void truncate(Connection connection, String table, String condition) throws SQLException {
         long seconds = number(connection, "SELECT @@SESSION.lock_wait_timeout").orElseThrow();
         try (Statement statement = connection.createStatement()) {
             statement.execute("SET SESSION lock_wait_timeout = 1");
             try {
-                statement.execute(sql("TRUNCATE TABLE " + table));
+                // No proxy switches servers within a transaction, and only the TRUNCATE ends this one.
+                boolean unused = SqlTransaction.run(
+                        connection,
+                        open -> number(open, "SELECT 1 FROM DUAL WHERE " + condition)
+                                        .isPresent()
+                                && statement.execute(sql("TRUNCATE TABLE " + table)));
             } finally {
                 statement.execute("SET SESSION lock_wait_timeout = " + seconds);
             }

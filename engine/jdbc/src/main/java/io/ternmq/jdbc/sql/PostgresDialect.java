@@ -286,10 +286,11 @@ public final class PostgresDialect implements Dialect {
     }
 
     @Override
-    public void truncate(Connection connection, String table) throws SQLException {
+    public void truncate(Connection connection, String table, String condition) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             // One transaction, so that the timeout applies to the TRUNCATE and does not stay on the connection.
-            statement.execute(sql("DO $$ BEGIN SET LOCAL lock_timeout = '1s'; TRUNCATE " + table + "; END $$"));
+            statement.execute(sql("DO $$ BEGIN SET LOCAL lock_timeout = '1s'; IF " + condition + " THEN TRUNCATE "
+                    + table + "; END IF; END $$"));
         }
     }
 

@@ -47,6 +47,17 @@ public final class EntryRows {
         return forSpace(space).first(connection, SELECT + " AND name = ?", EntryRows::entry, space, name);
     }
 
+    /**
+     * Returns an SQL condition that is true while this version of an entry is stored.
+     *
+     * @param space a constant
+     * @param entry one whose name is a number
+     */
+    public static String isStored(String space, Entry entry) {
+        return "EXISTS (SELECT 1 FROM tern_entry WHERE space = '" + space + "' AND name = '"
+                + Long.parseLong(entry.name()) + "' AND version = " + entry.version() + ")";
+    }
+
     public long version(Connection connection, String space, String name) throws SQLException {
         String select = "SELECT version FROM tern_entry WHERE space = ? AND name = ?";
         return forSpace(space).number(connection, select, space, name).orElse(Entry.ABSENT);

@@ -50,7 +50,7 @@ public final class DeletedPartitions {
                 continue;
             }
             for (String part : entry.get().value().split(" ", -1)) {
-                if (!deleteRows(connection, Integer.parseInt(part), hasTime)) {
+                if (!deleteRows(connection, entry.get(), Integer.parseInt(part), hasTime)) {
                     return false;
                 }
             }
@@ -59,14 +59,18 @@ public final class DeletedPartitions {
         return true;
     }
 
-    private boolean deleteRows(Connection connection, int part, BooleanSupplier hasTime) throws SQLException {
+    private boolean deleteRows(Connection connection, Entry topic, int part, BooleanSupplier hasTime)
+            throws SQLException {
+        // A proxy may switch to a promoted standby that still has the topic, and stores new messages in it.
+        String isDeleted = EntryRows.isStored(SPACE, topic) + " AND NOT EXISTS (SELECT 1 FROM tern_topic WHERE id = "
+                + Integer.parseInt(topic.name()) + ")";
         for (int number = 0; number < Dialect.LOG_TABLES; number++) {
             String rows = " FROM " + Dialect.logTable(number) + " WHERE part = ? AND pos >= ?";
             String select = "SELECT pos" + rows + " ORDER BY pos LIMIT 1";
             List<Long> next = dialect.query(connection, select, row -> row.getLong(1), part, 0L);
             while (!next.isEmpty()) {
                 long end = next.get(0) + ROWS;
-                dialect.update(connection, "DELETE" + rows + " AND pos < ?", part, next.get(0), end);
+                dialect.update(connection, "DELETE" + rows + " AND pos < ? AND " + isDeleted, part, next.get(0), end);
                 if (!hasTime.getAsBoolean()) {
                     return false;
                 }
