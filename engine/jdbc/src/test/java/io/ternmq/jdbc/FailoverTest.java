@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.BusyException;
+import io.ternmq.LeaseLostException;
 import io.ternmq.Message;
 import io.ternmq.MessageSelection;
 import io.ternmq.Reader;
@@ -12,6 +13,7 @@ import io.ternmq.RecallResult;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
+import io.ternmq.TransactionChecker.Decision;
 import io.ternmq.jdbc.outbox.OutboxSettings;
 import io.ternmq.jdbc.retention.TopicExpiry;
 import io.ternmq.jdbc.server.DatabaseKind;
@@ -36,6 +38,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -238,6 +241,120 @@ class FailoverTest {
     }
 
     @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    void aLargeBodyIsNotReadFromTheRowThatReusesItsNumber(DatabaseKind database) throws SQLException {
+        use(database, "fo_large_");
+        String padding = ".".repeat(10_000);
+        try (TernMQ mq = outbox(false, NO_FAULT, NO_FAULT)) {
+            commit(mq, List.of("delayed" + padding, "new"));
+            execute("UPDATE $waiting SET asked = 0, due = due + " + HOUR_MS + " WHERE seq = 1");
+            giveRowsToStandby();
+            commit(mq, List.of("lost" + padding));
+        }
+
+        try (TernMQ mq = outbox(true, after(1, "ORDER BY due, seq LIMIT \\?", this::promote), NO_FAULT)) {
+            patiently().until(() -> stored(mq).contains("new"));
+            assertThat(stored(mq)).containsExactly("new");
+        }
+    }
+
+    @Test
+    void theHandBackDoesNotCommitTheHalfMessageThatHasATakenRowsNumber() throws SQLException {
+        use(DatabaseKind.POSTGRESQL, "fo_back_");
+        try (TernMQ mq = outbox(false, NO_FAULT, NO_FAULT)) {
+            commit(mq, List.of("lost"));
+        }
+        execute("CREATE TABLE $standby AS SELECT * FROM $waiting", "DELETE FROM $waiting");
+        SqlProxy.Interceptor take = before(
+                1,
+                "half IS NOT NULL ORDER BY",
+                () -> execute("UPDATE $standby SET half = 'outbox relay'", "INSERT INTO $waiting TABLE $standby"));
+        SqlProxy.Interceptor failover =
+                before(1, "SET half = NULL", () -> execute("UPDATE $waiting SET id = 'another', half = 'shop'"));
+
+        outbox(true, (sql, execution) -> take.around(sql, () -> failover.around(sql, execution)), NO_FAULT)
+                .close();
+
+        assertThat(Queries.number(url, "SELECT count(*) FROM " + prefix + "waiting WHERE half = 'shop'"))
+                .isOne();
+    }
+
+    @Test
+    void aTransactionCheckDoesNotDelayTheMessageThatHasItsNumber() throws SQLException {
+        use(DatabaseKind.POSTGRESQL, "fo_check_");
+        try (TernMQ mq = sender()) {
+            commit(mq, texts("half", 2));
+        }
+        execute("UPDATE $waiting SET half = 'shop', asked = 0, due = seq");
+        List<String> checked = new CopyOnWriteArrayList<>();
+        Fault failover = () -> execute("UPDATE $waiting SET id = 'another', half = NULL, body = 'new' WHERE seq = 1");
+
+        try (TernMQ mq = TernMQ.at("jdbc:")
+                .using(new SqlProxy(url)
+                        .intercepting(before(1, "SET asked = asked", failover))
+                        .dataSource())
+                .set("prefix", prefix)
+                .set("poll", "20ms")
+                .transactions("shop", message -> checked.add(message.text()) ? Decision.ROLLBACK : Decision.UNKNOWN)
+                .open()) {
+            patiently().until(() -> !checked.isEmpty());
+            assertThat(checked).containsExactly("half 1");
+            awaitStored(mq, List.of("new"));
+        }
+    }
+
+    @Test
+    void cancellingALostDeadLetterDoesNotResolveTheOneAtItsOffset() throws SQLException {
+        use(DatabaseKind.POSTGRESQL, "fo_mark_");
+        try (TernMQ mq = outbox(true, NO_FAULT, NO_FAULT);
+                Connection connection = DriverManager.getConnection(url)) {
+            connection.setAutoCommit(false);
+            RecallResult unused = mq.joining(connection).recall("orders", "no server takes this handle");
+            connection.commit();
+            patiently().until(() -> waiting() == 0);
+        }
+        Fault failover = () -> execute("UPDATE $log_0 SET stored_at = stored_at + 1");
+
+        try (TernMQ mq = outbox(false, before(1, "p.earlier FROM .* WHERE p.id = \\?$", failover), NO_FAULT)) {
+            String id = mq.admin().outbox().rejected(1).get(0).message().id();
+
+            assertThatThrownBy(() -> mq.admin().outbox().cancel(id)).isInstanceOf(LeaseLostException.class);
+            assertThat(mq.admin().outbox().rejectedCount()).isOne();
+        }
+    }
+
+    /** Release 0.4 gives a rerouted row a new number, and keeps its due time and its negated mark. */
+    @ParameterizedTest
+    @CsvSource({"old+r0123456789a, second, first", "new+rs0123456789a, first, second"})
+    void dueTimesDecideOnlyBesideAnOlderProcess(String process, String earlier, String later) throws SQLException {
+        use(DatabaseKind.POSTGRESQL, "fo_" + earlier + "_");
+        try (TernMQ mq = sender()) {
+            commit(mq, List.of("first", "second"));
+        }
+        execute("UPDATE $waiting SET due = 10 - seq");
+        addProcess(process);
+
+        try (TernMQ mq = queue(NO_FAULT)) {
+            awaitStored(mq, List.of(earlier, later));
+        }
+    }
+
+    /** Release 0.3 would reroute a row with a negated mark as if it had an ordering key. */
+    @ParameterizedTest
+    @CsvSource({"old+0123456789a, 0", "old+r0123456789a, 1"})
+    void aKeysMarkIsNotNegatedBesideRelease3(String process, int negatedCount) throws SQLException {
+        use(DatabaseKind.POSTGRESQL, "fo_key" + negatedCount + "_");
+        sender().close();
+        addProcess(process);
+
+        try (TernMQ mq = sender()) {
+            commit(mq, List.of(Message.to("orders").key("42").body("paid")), "");
+        }
+        assertThat(Queries.number(url, "SELECT count(*) FROM " + prefix + "waiting WHERE asked < 0"))
+                .isEqualTo(negatedCount);
+    }
+
+    @ParameterizedTest
     @CsvSource({"POSTGRESQL, true", "POSTGRESQL, false", "MARIADB, true", "MARIADB, false", "MYSQL, true"})
     void aLostPurgeOrDeletionRemovesNoNewMessages(DatabaseKind database, boolean isPurge) throws SQLException {
         use(database, "fo_gone_" + isPurge + "_");
@@ -435,6 +552,10 @@ class FailoverTest {
         try (TernMQ mq = sender()) {
             send(mq, texts);
         }
+    }
+
+    private void addProcess(String id) {
+        execute("INSERT INTO $process VALUES ('" + id + "', $now() + " + HOUR_MS + ", '')");
     }
 
     private void shiftClock(long ms) {
