@@ -58,6 +58,7 @@ enum Deployment {
                     // They need other protocols.
                     case BURST -> !hasOutbox();
                     case WRONG_SECRET, LONG_OUTAGE -> hasOutbox();
+                    case ASYNCHRONOUS_FAILOVER -> database().isPresent();
                     case SPLIT_LEADERS -> this != CLUSTER;
                     // The topics of transactions stay in the shards that exist at the start.
                     case COORDINATOR_CRASH, PARTICIPANT_CRASH -> this != CLUSTER && this != GROWTH && !hasOutbox();

@@ -121,6 +121,8 @@ class StandaloneSoakTest {
                 once(Deployment.OUTBOX, List.of(Workload.OUTBOX), Fault.UPGRADE)
                         .from(Release.V0_3)
                         .reaching(Goal.SEND_DURING_UPGRADE, Goal.SECOND_APPLICATION),
+                once(Deployment.OUTBOX_MYSQL, List.of(Workload.OUTBOX), ASYNCHRONOUS_FAILOVER)
+                        .reaching(Goal.LOST_COMMITS, Goal.SECOND_APPLICATION),
                 once(Deployment.OUTBOX_MYSQL, List.of(Workload.OUTBOX), Fault.WRONG_SECRET, Fault.LONG_OUTAGE)
                         .reaching(Goal.COMMIT_WITHOUT_SERVER, Goal.COMMIT_WITH_WRONG_SECRET, Goal.SECOND_APPLICATION),
                 once(

@@ -72,7 +72,7 @@ public enum Fault {
     LOST_DISKS(Scope.ALONE, fault -> restores(fault).afterLostDisks(), BACKUPS),
 
     SWITCHOVER(Scope.PROCEDURE, fault -> fault.database().switchOver(), DATABASE),
-    ASYNCHRONOUS_FAILOVER(Scope.PROCEDURE, fault -> fault.database().failOver(fault.duration), DATABASE),
+    ASYNCHRONOUS_FAILOVER(Scope.PROCEDURE, DatabaseFaults::failOver, DATABASE, SERVER),
     READ_ONLY(Scope.PROCEDURE, DatabaseFaults::readOnly, DATABASE),
     LOCKOUT(Scope.PROCEDURE, DatabaseFaults::lockOut, DATABASE),
     DEADLOCKS(Scope.SHARED, DatabaseFaults::deadlocks, DATABASE),

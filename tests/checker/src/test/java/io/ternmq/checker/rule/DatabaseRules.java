@@ -22,13 +22,18 @@ final class DatabaseRules {
                     .containsKey(send.id());
             boolean hasRow = contents.computeIfAbsent(send.key(), table -> content(history, table))
                     .containsKey(send.id());
-            if (hasMessage != hasRow) {
+            if (hasMessage != hasRow && (hasRow || !mayOutliveItsTransaction(history, send))) {
                 return Stream.of(Violation.of(hasRow ? "a row lacks its message" : "a message lacks its row", send));
             }
             return send.isOk() && !hasMessage
                     ? Stream.of(Violation.of("a committed transaction is missing", send))
                     : Stream.empty();
         });
+    }
+
+    /** A server keeps what an outbox has relayed, even if the database then loses the transaction. */
+    private static boolean mayOutliveItsTransaction(History history, Operation send) {
+        return !Impact.isInDatabase(history) && DeliveryRules.areCommitsLost(history, send, send);
     }
 
     static Stream<Violation> exactlyOnce(History history) {

@@ -349,6 +349,28 @@ final class ExceptionHistories {
                                 .readTable(Script.TABLE, "a")),
                 row(
                         Rule.DUPLICATES,
+                        "an outbox relays a message again after a much later failover",
+                        s -> s.sendJoined("a", OK)
+                                .add(Type.LOST_COMMITS, OK)
+                                .read("a", "a")
+                                .readTable(Script.TABLE, "a"),
+                        s -> s.sendJoined("a", OK)
+                                .pass(10)
+                                .add(Type.LOST_COMMITS, OK)
+                                .read("a", "a")
+                                .readTable(Script.TABLE, "a")),
+                row(
+                        Rule.OUTBOX,
+                        "a relayed message lacks a row that was replicated",
+                        s -> s.during(Type.LOST_COMMITS, t -> t.sendJoined("a", OK))
+                                .read("a")
+                                .readTable(Script.TABLE),
+                        s -> s.sendJoined("a", OK)
+                                .add(Type.LOST_COMMITS, OK)
+                                .read("a")
+                                .readTable(Script.TABLE)),
+                row(
+                        Rule.DUPLICATES,
                         "a send is repeated after the recovery",
                         s -> s.crash(LEADER).pass(5).send("a", OK).read("a", "a"),
                         s -> s.crash(LEADER)

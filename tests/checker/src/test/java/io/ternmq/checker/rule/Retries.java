@@ -35,16 +35,15 @@ final class Retries {
                         .isAnyRouteImpaired(request.machine());
     }
 
-    /** Returns whether a fault hit the server or an application while the send may have been in an outbox. */
+    /** Returns whether a fault hit the server, an application or the database while an outbox may have had the send. */
     static boolean mayBeRelayedAgain(History history, Operation send) {
+        long relayedMicros = send.endMicros() + send.value() + RELAY_MICROS;
         return send.type() == Type.JOINED_SEND
                 && !Impact.isInDatabase(history)
-                && new Impact(
-                                history,
-                                Operation.ANY_SHARD,
-                                send.startMicros(),
-                                send.endMicros() + send.value() + RELAY_MICROS)
-                        .isImpaired("app1", "app2");
+                && (new Impact(history, Operation.ANY_SHARD, send.startMicros(), relayedMicros)
+                                .isImpaired("app1", "app2")
+                        || history.stream(Type.LOST_COMMITS)
+                                .anyMatch(loss -> loss.overlaps(send.startMicros(), relayedMicros)));
     }
 
     static boolean isIdempotent(History history, Operation send) {

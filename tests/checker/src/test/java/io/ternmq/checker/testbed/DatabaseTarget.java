@@ -85,31 +85,41 @@ public final class DatabaseTarget implements Target {
 
     /** Lets the standby catch up while the primary is fenced, and promotes it. No commit is lost. */
     public void switchOver() {
-        awaitReplication(); // a new standby takes long, which must not count as a fault
+        awaitReplication(dialect, primary, standby); // a new standby takes long, which must not count as a fault
         Network.Cut fence = testbed.network().separate(clients(), List.of(primary));
-        awaitReplication();
+        awaitReplication(dialect, primary, standby);
         primary.kill();
         promote();
         fence.heal();
         dialect.follow(standby, primary);
     }
 
-    /** Lets the primary go on without its standby for a while, and then loses it with the commits of that time. */
     public void failOver(Duration unreplicated) {
-        awaitReplication();
-        Recorder.Call loss = testbed.recorder().invoke(Operation.of(primary.name(), Type.LOST_COMMITS));
-        awaitReplication();
-        Network.Cut cut = testbed.network().separate(List.of(primary), List.of(standby));
-        Time.letPass(unreplicated);
-        primary.kill();
-        Time.letPass(Duration.ofMillis(200)); // for responses that are still on their way
-        loss.complete(Outcome.OK);
+        Network.Cut cut = losePrimary(testbed, dialect, primary, standby, unreplicated);
         promote();
         cut.heal();
         dialect.follow(standby, primary);
     }
 
-    private void awaitReplication() {
+    /**
+     * Lets the primary go on without its standby for a while, and then loses it with the commits of that time.
+     *
+     * @return the cut between them, to be healed after the promotion
+     */
+    static Network.Cut losePrimary(
+            Testbed testbed, Dialect dialect, Machine primary, Machine standby, Duration unreplicated) {
+        awaitReplication(dialect, primary, standby);
+        Recorder.Call loss = testbed.recorder().invoke(Operation.of(primary.name(), Type.LOST_COMMITS));
+        awaitReplication(dialect, primary, standby);
+        Network.Cut cut = testbed.network().separate(List.of(primary), List.of(standby));
+        Time.letPass(unreplicated);
+        primary.kill();
+        Time.letPass(Duration.ofMillis(200)); // for responses that are still on their way
+        loss.complete(Outcome.OK);
+        return cut;
+    }
+
+    private static void awaitReplication(Dialect dialect, Machine primary, Machine standby) {
         var position = new AtomicReference<String>();
         Sql.insist(primary, "query", () -> position.set(dialect.position(primary)));
         Testbed.insist(

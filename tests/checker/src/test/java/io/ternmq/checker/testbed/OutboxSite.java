@@ -7,12 +7,13 @@ import io.ternmq.checker.history.HistoryReader;
 import io.ternmq.checker.history.Type;
 import io.ternmq.jdbc.server.DatabaseKind;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * What surrounds applications with an outbox: their database, and a second application that shares its tables but has a
- * server of its own. No fault hits these machines. Thread-safe.
+ * server of its own. Only a failover hits these machines. Thread-safe.
  */
 public final class OutboxSite {
     /** The statement that {@code docs/operate/upgrade.md} gives for a rollback. */
@@ -22,10 +23,14 @@ public final class OutboxSite {
     private final Version current;
     private final Senders senders;
     private final Dialect dialect;
-    private final Machine database;
     private final Machine otherServer;
     private final Machine otherApplication;
     private final Machine outdated;
+    private final String url;
+    private volatile Machine database;
+
+    /** It runs only during a failover. */
+    private volatile Machine standby;
 
     /** The programs that only send. Each method returns the main class and its arguments. */
     public interface Senders {
@@ -43,14 +48,28 @@ public final class OutboxSite {
         otherServer = testbed.add("payrollserver", 22);
         otherApplication = testbed.add("payroll", 23);
         outdated = testbed.add("app3", 24);
+        standby = testbed.add("standby", 25);
+        url = dialect.applicationUrl(List.of(database, standby));
     }
 
     public String url() {
-        return dialect.applicationUrl(List.of(database));
+        return url;
     }
 
     public void start() {
         dialect.create(database);
+    }
+
+    /** Replaces the database with a standby that lacks the commits of this time. */
+    public void failOver(Duration unreplicated) {
+        Machine promoted = standby;
+        promoted.expectExits();
+        dialect.follow(promoted, database);
+        Network.Cut cut = DatabaseTarget.losePrimary(testbed, dialect, database, promoted, unreplicated);
+        Sql.insist(promoted, "promote", () -> dialect.promote(promoted));
+        cut.heal();
+        standby = database;
+        database = promoted;
     }
 
     /** Call it once, and only after an upgrade, because release 0.3 would relay this application's messages. */
