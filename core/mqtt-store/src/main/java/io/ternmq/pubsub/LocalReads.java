@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads records of the metadata shard's internal topics, and blocks if they are not in the page cache. An instance
- * belongs to one thread. The event loop may read a few small records itself, so that it can act on a lookup within the
- * same task. For larger reads, see {@link StateStore#offload}.
+ * belongs to one thread, which is never the event loop ({@link StateStore#offload}).
  */
 public final class LocalReads {
     private static final int MOVED_CANDIDATES_MAX = 1_000_000;
@@ -31,31 +30,15 @@ public final class LocalReads {
     private final PubSubContext context;
     private final IndexEntries entry = new IndexEntries(1);
     private final MessageRecord record = new MessageRecord();
-    private @Nullable ReadScratch scratch;
+    private final ReadScratch scratch;
 
-    /** @param scratch the read buffers; null to allocate them on first use */
-    LocalReads(PubSubContext context, @Nullable ReadScratch scratch) {
+    LocalReads(PubSubContext context, ReadScratch scratch) {
         this.scratch = scratch;
         this.context = context;
     }
 
     private Shard shard() {
-        if (!context.isOpen()) {
-            throw new RejectedException(ErrorCode.STOPPED, "the shard has stopped");
-        }
-        return context.broker().shard();
-    }
-
-    private ReadScratch scratch() {
-        if (scratch == null) {
-            scratch = new ReadScratch();
-        }
-        return scratch;
-    }
-
-    /** Returns the position after the last committed record. */
-    public long endPosition() {
-        return shard().reader().endPosition();
+        return context.openShard();
     }
 
     /**
@@ -92,7 +75,7 @@ public final class LocalReads {
                         || entry.firstOffset() != offset
                         || entry.isHole(0)
                 ? LogReader.ReadStatus.NONE
-                : shard().reader().readEntry(entry, 0, sink, scratch());
+                : shard().reader().readEntry(entry, 0, sink, scratch);
     }
 
     /**
@@ -110,10 +93,10 @@ public final class LocalReads {
     private <T> @Nullable T readAt(Topic topic, long position, Function<MessageRecord, T> field) {
         return read(topic.name(), null, field, sink -> {
             LogReader reader = shard().reader();
-            LogReader.ReadStatus status = reader.tryReadAt(topic.queueNo(0), position, sink, scratch());
+            LogReader.ReadStatus status = reader.tryReadAt(topic.queueNo(0), position, sink, scratch);
             if (status == LogReader.ReadStatus.NONE) {
                 long movedTo = follow(position);
-                status = movedTo < 0 ? status : reader.tryReadAt(topic.queueNo(0), movedTo, sink, scratch());
+                status = movedTo < 0 ? status : reader.tryReadAt(topic.queueNo(0), movedTo, sink, scratch);
             }
             return status == LogReader.ReadStatus.DAMAGED ? LogReader.ReadStatus.NONE : status;
         });

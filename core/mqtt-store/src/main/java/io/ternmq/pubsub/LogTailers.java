@@ -8,12 +8,14 @@ import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.record.CommittedOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -181,21 +183,50 @@ public final class LogTailers<M extends TailedMessage> {
     /**
      * Keeps tailing the existing topics that match a filter of a parked session (an offline session moved to disk). The
      * cost does not grow with the number of filters. For topics that are created later, see {@link #awaitTopics}.
-     *
-     * @param isRestored whether to resume at the stored offsets
      */
-    public void keepFilter(TopicFilter filter, boolean isRestored) {
-        String topic = filter.brokerTopic();
-        String level = topic == null
-                ? TopicFilter.MULTI_LEVEL
-                : context.catalog().topic(topic) == null
-                        ? NO_TOPIC
-                        : filter.levels().get(0);
+    public void keepFilter(TopicFilter filter) {
+        String level = keptLevel(context.catalog(), filter);
         if (kept.add(level)) {
-            if (isRestored) {
+            addFilter(TopicFilter.of(level), true);
+        }
+    }
+
+    private static String keptLevel(Catalog catalog, TopicFilter filter) {
+        String topic = filter.brokerTopic();
+        return topic == null
+                ? TopicFilter.MULTI_LEVEL
+                : catalog.topic(topic) == null ? NO_TOPIC : filter.levels().get(0);
+    }
+
+    /** Collects the filters of parked sessions on another thread, in memory that grows only with the topics. */
+    public static final class KeptFilters {
+        private final Catalog catalog;
+        private final Map<String, Integer> earlierTopics = new HashMap<>();
+        private final Set<String> levels = new LinkedHashSet<>();
+
+        KeptFilters(Catalog catalog) {
+            this.catalog = catalog;
+            catalog.topics().forEach(topic -> earlierTopics.put(topic.name(), TopicDirectory.id(topic)));
+        }
+
+        public void add(TopicFilter filter) {
+            levels.add(keptLevel(catalog, filter));
+        }
+    }
+
+    /** Like {@link #keepFilter}, and resumes at the stored offsets. Call after {@link #awaitTopics}. */
+    public void restoreKept(KeptFilters collected) {
+        // A topic that was created during the collection was missing for some filters, and is not announced again.
+        for (Topic topic : context.catalog().topics()) {
+            if (!Objects.equals(collected.earlierTopics.get(topic.name()), TopicDirectory.id(topic))
+                    && MqttRecords.isForApplications(topic.name())
+                    && isAwaited.test(topic.name())) {
+                collected.add(TopicFilter.of(TopicName.of(topic.name(), null)));
+            }
+        }
+        for (String level : collected.levels) {
+            if (kept.add(level)) {
                 restoreFilter(TopicFilter.of(level));
-            } else {
-                addFilter(TopicFilter.of(level), true);
             }
         }
     }

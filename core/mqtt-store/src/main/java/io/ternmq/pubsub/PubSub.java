@@ -15,7 +15,10 @@ import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.state.RetentionHold;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +27,23 @@ import org.jspecify.annotations.Nullable;
  * method says otherwise.
  */
 public final class PubSub implements AutoCloseable {
+    private static final int CHECK_THREADS = 2;
+    private static final int CHECKS_WAITING_MAX = 4_096;
+    private static final long IDLE_S = 10;
+
     private final PubSubContext context;
     private final AdminThreads logins;
+
+    /** Not the reader threads, because a hung disk can hold all of those. */
+    private final ThreadPoolExecutor checks = new ThreadPoolExecutor(
+            CHECK_THREADS,
+            CHECK_THREADS,
+            IDLE_S,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(CHECKS_WAITING_MAX),
+            PubSub::newCheckThread,
+            new ThreadPoolExecutor.CallerRunsPolicy());
+
     private final StateStore state;
     private final TopicDirectory topics;
     private final TopicMapping mapping;
@@ -63,6 +81,13 @@ public final class PubSub implements AutoCloseable {
         this.received = new MemoryLimit(Long.MAX_VALUE, Long.MAX_VALUE, context.account());
         this.locator = new MessageLocator(context);
         this.presence = new Presence(metadata.broker().membership());
+        checks.allowCoreThreadTimeOut(true);
+    }
+
+    private static Thread newCheckThread(Runnable work) {
+        var thread = new Thread(work, "tern-mqtt-check");
+        thread.setDaemon(true);
+        return thread;
     }
 
     /** Registers the requests that let the node with the MQTT sessions access the shards led by this node. */
@@ -83,6 +108,11 @@ public final class PubSub implements AutoCloseable {
     /** Creates this adapter's tailer. Call only once. */
     public <M extends TailedMessage> LogTailers<M> tail(TailedMessage.Decoder<M> decoder, TailListener<M> listener) {
         return new LogTailers<>(context, state, mapping.commonTopics(), groupStarts, links, decoder, listener);
+    }
+
+    /** Thread-safe. */
+    public LogTailers.KeptFilters newKeptFilters() {
+        return new LogTailers.KeptFilters(context.catalog());
     }
 
     public StateStore state() {
@@ -180,12 +210,15 @@ public final class PubSub implements AutoCloseable {
         context.later(delayMs, step);
     }
 
-    /** Runs slow work on another thread. The work returns a follow-up task, which then runs on the event loop. */
+    /**
+     * Runs slow work that needs no disk on another thread, or on this one if too much is queued. The work returns a
+     * follow-up task, which then runs on the event loop.
+     */
     public void offload(Supplier<Runnable> work) {
-        context.broker().readers().offload(() -> context.callerLoop().execute(work.get()));
+        checks.execute(() -> context.callerLoop().execute(work.get()));
     }
 
-    /** Like {@link #offload}, for a password hash, which would hold up the reader threads. */
+    /** Like {@link #offload}, for a password hash, which would hold up the other logins. */
     public void offloadLogin(Supplier<Runnable> work) {
         var unused = logins.submit(work).thenAccept(context.callerLoop()::execute);
     }
@@ -193,6 +226,7 @@ public final class PubSub implements AutoCloseable {
     @Override
     public void close() {
         logins.close();
+        checks.shutdown();
         context.close();
     }
 }

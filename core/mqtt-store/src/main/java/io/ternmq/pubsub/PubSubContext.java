@@ -15,6 +15,9 @@ import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Catalog;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -70,6 +73,14 @@ final class PubSubContext implements Caller {
 
     Broker broker() {
         return shard.broker();
+    }
+
+    /** @throws RejectedException if this context has been closed */
+    Shard openShard() {
+        if (isClosed) {
+            throw new RejectedException(ErrorCode.STOPPED, "the shard has stopped");
+        }
+        return broker().shard();
     }
 
     Catalog catalog() {

@@ -1,5 +1,6 @@
 package io.ternmq.pubsub;
 
+import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.protocol.receive.OffsetReadResult;
@@ -13,6 +14,7 @@ import io.ternmq.shard.catalog.Catalog;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +27,6 @@ public final class StateStore {
     private static final long BUSY_RETRY_MS = 20;
 
     private final PubSubContext context;
-    private final LocalReads reads;
     private final UpgradeGate upgrade;
 
     /**
@@ -39,7 +40,6 @@ public final class StateStore {
 
     StateStore(PubSubContext context, @Nullable UpgradeCheck upgradeCheck) {
         this.context = context;
-        this.reads = new LocalReads(context, null);
         this.upgrade = new UpgradeGate(context, this, upgradeCheck);
     }
 
@@ -58,8 +58,20 @@ public final class StateStore {
         return context.catalog().table();
     }
 
-    public LocalReads reads() {
-        return reads;
+    boolean isOpen() {
+        return context.isOpen();
+    }
+
+    /** Returns the position after the last committed record. */
+    public long endPosition() {
+        return context.openShard().reader().endPosition();
+    }
+
+    /** Runs blocking work on the calling thread. */
+    void readBlocking(Consumer<LocalReads> work) {
+        try (var scratch = new ReadScratch()) {
+            work.accept(new LocalReads(context, scratch));
+        }
     }
 
     /**

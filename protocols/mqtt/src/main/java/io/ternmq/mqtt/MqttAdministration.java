@@ -90,17 +90,14 @@ final class MqttAdministration implements ShardMqtt.Running {
 
     @Override
     public void deleteSession(String clientId) {
-        boolean unused = this.<Boolean>step((state, result) -> {
-            state.deleteSession(clientId, result);
-            server.get().sessionDeleted(clientId);
-        });
+        boolean unused = this.<Boolean>step((state, result) ->
+                state.deleteSession(clientId, () -> server.get().sessionDeleted(clientId), result));
     }
 
     @Override
     public Page<MqttSubscriptionView> subscriptions(String clientId, String topic, Page.Request page) {
         requireValid(topic.isEmpty() ? null : TopicName.validate(topic));
-        return fill(
-                page, part -> step((state, result) -> result.onSuccess(state.subscriptions(clientId, topic, part))));
+        return fill(page, part -> step((state, result) -> state.subscriptions(clientId, topic, part, result)));
     }
 
     @Override
@@ -134,9 +131,7 @@ final class MqttAdministration implements ShardMqtt.Running {
     private Page<String> retainedTopics(String filter, Page.Request page) {
         requireValid(TopicFilter.validate(filter));
         boolean unused = this.<Boolean>step((state, result) -> awaitLoaded(state, LOAD_WAITS_MAX, result));
-        return fill(
-                page,
-                part -> step((state, result) -> result.onSuccess(state.retainedTopics(TopicFilter.of(filter), part))));
+        return fill(page, part -> step((state, result) -> state.retainedTopics(TopicFilter.of(filter), part, result)));
     }
 
     /** Waits until the retained messages of all shards are loaded. Loading starts only when MQTT is first used. */

@@ -24,6 +24,7 @@ import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.connection.MqttConnections;
 import io.ternmq.mqtt.connection.PacketReader;
 import io.ternmq.mqtt.session.MqttSessions;
+import io.ternmq.mqtt.session.ParkedSummary;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.admin.local.ShardMqtt;
 import io.ternmq.node.gateway.Tunnels;
@@ -109,10 +110,20 @@ public final class MqttServer implements AutoCloseable {
      */
     public void serve(LocalShard shard) {
         var current = new Leadership(shard);
-        leadership = current;
         if (PubSub.hasState(shard) || !settings.fleet().retainFilters().isEmpty()) {
-            loop.submit(current::connections).syncUninterruptibly();
+            // Parked sessions are read on this thread, because the event loop must not wait for the disk.
+            PubSub pubSub =
+                    loop.submit(current::newPubSub).syncUninterruptibly().getNow();
+            try {
+                var parked = new ParkedSummary(pubSub);
+                loop.submit(() -> current.start(pubSub, parked)).syncUninterruptibly();
+            } catch (RuntimeException | Error failure) {
+                loop.execute(pubSub::close);
+                throw failure;
+            }
         }
+        leadership = current;
+        loop.execute(this::applyLimits); // They may have changed since the start.
         if (listeners.isEmpty()) {
             listen();
         }
@@ -130,12 +141,14 @@ public final class MqttServer implements AutoCloseable {
             return;
         }
         limits = newLimits;
-        loop.execute(() -> {
-            Leadership current = leadership;
-            if (current != null && current.connections != null) {
-                current.connections.setLimits(newLimits);
-            }
-        });
+        loop.execute(this::applyLimits);
+    }
+
+    private void applyLimits() {
+        Leadership current = leadership;
+        if (current != null && current.connections != null) {
+            current.connections.setLimits(limits);
+        }
     }
 
     private void initialize(Channel channel) {
@@ -256,14 +269,23 @@ public final class MqttServer implements AutoCloseable {
                 throw new RejectedException(ErrorCode.STOPPED, "MQTT has stopped on this node");
             }
             if (connections == null) {
-                var pubSub = new PubSub(messaging, shard, loop, settings.isExposed(), settings.topics(), upgradeCheck);
-                connections = new MqttConnections(
-                        pubSub, limits, new MqttSessions(pubSub, messaging, settings.sessions(), settings.fleet()));
-                Future<?> sweeps =
-                        loop.scheduleWithFixedDelay(connections::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
-                ended.addListener(done -> sweeps.cancel(false));
+                PubSub pubSub = newPubSub();
+                return start(pubSub, new ParkedSummary(pubSub)); // There is no state, so nothing is read.
             }
             return connections;
+        }
+
+        PubSub newPubSub() {
+            return new PubSub(messaging, shard, loop, settings.isExposed(), settings.topics(), upgradeCheck);
+        }
+
+        MqttConnections start(PubSub pubSub, ParkedSummary parked) {
+            var started = new MqttConnections(
+                    pubSub, limits, new MqttSessions(pubSub, messaging, settings.sessions(), settings.fleet(), parked));
+            connections = started;
+            Future<?> sweeps = loop.scheduleWithFixedDelay(started::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
+            ended.addListener(done -> sweeps.cancel(false));
+            return started;
         }
 
         void end() {

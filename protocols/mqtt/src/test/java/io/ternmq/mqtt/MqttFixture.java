@@ -498,5 +498,8 @@ final class MqttFixture implements AutoCloseable {
         readers.close();
         shardLog = null;
         shard.close();
+        assertThat(reads.countOnEventLoop)
+                .as("reads of files on the event loop")
+                .hasValue(0);
     }
 }

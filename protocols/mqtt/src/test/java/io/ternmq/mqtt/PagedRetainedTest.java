@@ -1,8 +1,14 @@
 package io.ternmq.mqtt;
 
+import static io.ternmq.mqtt.WireClient.NONE;
+import static io.ternmq.mqtt.WireClient.PUBACK;
+import static io.ternmq.mqtt.WireClient.QOS_1;
+import static io.ternmq.mqtt.WireClient.RETAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.admin.MqttAdmin;
+import io.ternmq.admin.Page;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
@@ -18,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.eclipse.paho.mqttv5.common.MqttException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,6 +82,39 @@ class PagedRetainedTest {
                 server.<Boolean>commit(outcome -> StateCommands.deleteTopic(topic, outcome));
             }
             server.awaitNoRows("page/");
+        }
+    }
+
+    @Test
+    void morePagesThanTheCacheHoldsAreReplacedDeliveredListedAndDeleted() throws Exception {
+        List<String> names = IntStream.range(100, 400)
+                .mapToObj(i -> "a/" + i + "/" + "x".repeat(5_000))
+                .toList();
+        try (var scene = new WireScene(folder, MqttConnectionLimits.DEFAULT, MqttFixture.ON_DISK)) {
+            for (String body : List.of("old", "new")) {
+                WireClient from = scene.client(4);
+                for (int i = 1; i <= names.size(); i++) {
+                    from.publish(QOS_1 | RETAIN, names.get(i * 7 % names.size()), i, NONE, body);
+                }
+                for (int i = 1; i <= names.size(); i++) {
+                    from.expectSuccess(PUBACK, i);
+                }
+                scene.server.awaitNoRows("retained/");
+                scene.server.restart();
+            }
+
+            for (WireClient reader : List.of(scene.client(5), scene.session(5, "lasting"))) {
+                reader.subscribed("a/#", 1);
+                for (String name : names) {
+                    WireClient.Packet packet = reader.take();
+                    assertThat(packet.topic() + packet.payload()).isEqualTo(name + "new");
+                }
+            }
+            MqttAdmin admin = scene.server.admin();
+            assertThat(admin.retained("#", 0, new Page.Request("", 1_000)).items())
+                    .hasSameSizeAs(names);
+            assertThat(admin.deleteRetained("#", "")).isEqualTo(new MqttAdmin.RetainedDeletion(names.size(), null));
+            scene.server.awaitNoRows("page/retained");
         }
     }
 

@@ -102,14 +102,12 @@ class ReadCostTest {
             park(server);
             publishForParked(server, 1, COUNT);
             server.restart();
-            server.reads.countOnEventLoop.set(0);
 
             var query = new MqttAdmin.SessionQuery("device", "", null);
             assertThat(server.admin().sessions(query, new Page.Request("", 1)).items())
                     .extracting(MqttAdmin.MqttSessionView::queuedMessages)
                     .containsExactly((long) COUNT);
             server.admin().deleteSubscription("device", "other"); // Resumes it without delivering.
-            assertThat(server.reads.countOnEventLoop).hasValueLessThan(COUNT / 10);
 
             server.reads.bytesOnReaders.set(0);
             assertQueued(server, COUNT);

@@ -18,6 +18,9 @@ final class ReadCounter {
     /** If set, the next read on a reader thread takes it, and waits until it completes. */
     final AtomicReference<@Nullable CompletableFuture<Void>> stall = new AtomicReference<>();
 
+    /** The reads of the event loop and the reader threads wait for this. */
+    volatile CompletableFuture<?> disk = CompletableFuture.completedFuture(true);
+
     LogDirectory of(LogDirectory directory) {
         return counted(LogDirectory.class, directory);
     }
@@ -43,9 +46,11 @@ final class ReadCounter {
         String thread = Thread.currentThread().getName();
         if (thread.startsWith("tern-mqtt")) {
             countOnEventLoop.incrementAndGet();
+            disk.join();
         } else if (thread.startsWith("tern-read")) {
             bytesOnReaders.addAndGet(bytes);
             Optional.ofNullable(stall.getAndSet(null)).ifPresent(CompletableFuture::join);
+            disk.join();
         }
     }
 }

@@ -125,7 +125,8 @@ final class MqttConnection implements SessionConnection {
      * Returns whether the connection is open. After the client closes the socket, this stays true until the packets
      * already received are handled.
      */
-    boolean isOpen() {
+    @Override
+    public boolean isOpen() {
         return !isEnded;
     }
 

@@ -175,9 +175,7 @@ final class PublishHandler {
 
     private void store(MqttSession session, PublishContent content, Acknowledgement acknowledgement) {
         acknowledgement.topic = content.topic();
-        // If this message creates its topic, packet processing is suspended until the message is stored, so that later
-        // messages cannot overtake it.
-        acknowledgement.suspends = connections.publishing().mayCreateTopic(content.topic());
+        acknowledgement.suspends = connections.publishing().mayBeOvertaken(content);
         if (acknowledgement.suspends) {
             client.suspend(0);
         }

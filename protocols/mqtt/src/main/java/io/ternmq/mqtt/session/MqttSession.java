@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,6 +106,12 @@ public final class MqttSession {
                 && pendingRequests == 0
                 && received.isEmpty()
                 && (pendingPublishes == null || pendingPublishes.isEmpty());
+    }
+
+    /** Returns a test for whether the session still has the connection that it has now. */
+    BooleanSupplier keepsConnection() {
+        SessionConnection current = connection();
+        return () -> current != null && connection() == current;
     }
 
     void connected(SessionConnection connection, long newExpiryS, int inFlightMax) {

@@ -84,7 +84,8 @@ public final class MqttSessions {
     private long lastQueue;
 
     /** Recovers the persistent sessions and retained messages from the log. */
-    public MqttSessions(PubSub pubSub, Messaging messaging, SessionLimits limits, FleetSettings fleet) {
+    public MqttSessions(
+            PubSub pubSub, Messaging messaging, SessionLimits limits, FleetSettings fleet, ParkedSummary onDisk) {
         this.pubSub = pubSub;
         this.fleet = fleet;
         this.limits = limits;
@@ -114,11 +115,11 @@ public final class MqttSessions {
         this.trackedByOthers = account.newCharge(MemoryUse.SUBSCRIPTIONS);
         this.tailers = pubSub.tail(
                 new TailDecoder(pubSub), new SubscriptionRouter(context, subscriptions, this::parked, retainRequests));
-        this.parked = new ParkedSessions(context, tailers);
+        this.parked = new ParkedSessions(context, tailers, onDisk);
         this.parking = new SessionParking(context, this, parked);
         this.retention = new QueueRetention(pubSub, parked);
         rows.forEach(this::restore);
-        parked.restore(sessions::containsKey);
+        parked.restore(onDisk);
         receipts.load(new HomeRows(0, pubSub.state().table()), sessions.values());
         pubSub.publisher().start(shardRows -> {
             retained.load(shardRows);
@@ -215,6 +216,7 @@ public final class MqttSessions {
     public void connect(ConnectRequest request, Callback<ConnectResult> callback) {
         parking.unpark(
                 request.clientId(),
+                request.peer()::isOpen,
                 stored -> {
                     boolean isOwn = isOwner(request.user(), stored.row().user());
                     if (!isOwn && !pubSub.access().isDeleted(stored.row().user())) {
@@ -577,12 +579,16 @@ public final class MqttSessions {
         return retained.index();
     }
 
-    /** @param entry the topic's new retained message; null if the shard has removed it */
-    void retain(int shard, String topic, @Nullable RetainedRef entry) {
-        retained.stored(shard, topic, entry);
+    /** Returns whether the topic's page must be loaded to tell if a retained message would exceed the limit. */
+    boolean needsPageToRetain(String topic) {
+        return retained.index().count() >= limits.retainedMax()
+                && !retained.index().isKnown(topic);
     }
 
-    /** Reserves capacity for the topic's retained message. Returns null on success, or else the rejection. */
+    /**
+     * Reserves capacity for the topic's retained message. Returns null on success, or else the rejection. Check
+     * {@link #needsPageToRetain} first.
+     */
     @Nullable
     RejectedException reserveRetained(Owner owner, String topic, Charge reserved) {
         RetainedRef row = retained.index().row(topic);

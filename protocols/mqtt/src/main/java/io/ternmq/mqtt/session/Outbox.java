@@ -215,6 +215,11 @@ final class Outbox implements ApplicationMessageCache.Loader {
         if (first == null || matches == null) {
             return false;
         }
+        if (matches.needsPage()) {
+            isSearchPaused = true;
+            matches.load(() -> !isClosed, this::resumeSearch);
+            return true;
+        }
         List<MqttDelivery> portion = matches.poll(LOAD_BATCH_SIZE);
         long nowMs = context.pubSub().nowMs();
         first.sinceMs(nowMs); // A subscriber that makes progress does not count as lagging.
@@ -231,12 +236,14 @@ final class Outbox implements ApplicationMessageCache.Loader {
         // After a long search for retained messages, yield the event loop to other clients.
         if (searchedSlices >= RetainedMatches.SLICES_PER_POLL) {
             isSearchPaused = true;
-            context.pubSub().later(0, () -> {
-                isSearchPaused = false;
-                pump();
-            });
+            context.pubSub().later(0, this::resumeSearch);
         }
         return true;
+    }
+
+    private void resumeSearch() {
+        isSearchPaused = false;
+        pump();
     }
 
     /** Sends the next in-memory message. Returns whether there may be more. */

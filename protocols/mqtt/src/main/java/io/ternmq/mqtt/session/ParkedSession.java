@@ -40,6 +40,10 @@ record ParkedSession(
         return new ParkedSession(position, parkedMs, expiresMs, List.of(), InFlightState.initial(), row);
     }
 
+    ParkedSession with(List<String> newEntries) {
+        return new ParkedSession(position, parkedMs, expiresMs, newEntries, flight, row);
+    }
+
     List<String> filters() {
         return row.subscriptions().stream().map(SubscriptionOptions::filter).toList();
     }

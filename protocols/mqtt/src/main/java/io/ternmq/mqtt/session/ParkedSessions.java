@@ -20,7 +20,6 @@ import io.ternmq.pubsub.StateStore;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,9 +28,8 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * which saves a page write. Event loop only.
  */
 final class ParkedSessions {
-    private static final StateType<Boolean> UNPARKED =
+    static final StateType<Boolean> UNPARKED =
             StateType.of(StateKind.MQTT_UNPARKED, Boolean.class, new LegacyFlag("1"));
     private static final int KEYS_MAX = 64;
     private static final int VOID_COUNT_MAX = 2_000;
@@ -59,7 +57,7 @@ final class ParkedSessions {
     private final ParkedDiscards discards;
 
     /** The client ids whose entries in the pages are stale, because the session was resumed or discarded. */
-    private final NavigableSet<String> voided = new TreeSet<>();
+    private final NavigableSet<String> voided;
 
     /** The client ids that are being parked, resumed or removed. */
     private final Set<String> busy = new HashSet<>();
@@ -69,7 +67,7 @@ final class ParkedSessions {
 
     private final FilterTree<SessionResumption> resuming = new FilterTree<>();
 
-    private volatile FilterSketch sketch = new FilterSketch();
+    private volatile FilterSketch sketch;
 
     /** The new summary of topic filters that the running scan builds from the sessions on disk; null between scans. */
     private @Nullable FilterSketch nextSketch;
@@ -80,50 +78,42 @@ final class ParkedSessions {
     private boolean isIncomplete;
 
     private boolean isRewriting;
-    private long firstExpiryMs = Long.MAX_VALUE;
+    private long firstExpiryMs;
     private long nextScanMs;
-    private long firstParkedMs = Long.MAX_VALUE;
-    private final Set<String> topics = new HashSet<>();
+    private long firstParkedMs;
+    private final Set<String> topics;
     private long subscriptionCount;
     private long expiredCount;
 
-    ParkedSessions(SessionContext context, LogTailers<?> tailers) {
+    ParkedSessions(SessionContext context, LogTailers<?> tailers, ParkedSummary stored) {
         this.context = context;
         this.state = context.pubSub().state();
         this.tailers = tailers;
         this.discards = new ParkedDiscards(context);
-        this.pages = state.openMap("sessions");
+        this.pages = stored.pages;
         this.charge = context.account().newCharge(MemoryUse.METADATA);
-        state.table().keys(UNPARKED).forEach(key -> voided.add(key.name(0)));
+        this.voided = stored.voided;
+        this.sketch = stored.sketch;
+        this.topics = stored.topics;
+        this.firstParkedMs = stored.firstParkedMs;
+        this.firstExpiryMs = stored.firstExpiryMs;
+        this.subscriptionCount = stored.subscriptionCount;
     }
 
-    /**
-     * Reads all pages. Call once, in the event loop task that restores the other sessions.
-     *
-     * @param isResident tests whether a client has a session in memory
-     */
-    void restore(Predicate<String> isResident) {
-        AtomicBatch repairs = state.newBatch();
-        for (String from = pages.pageCount() == 0 ? null : ""; from != null; from = pages.nextPage(from)) {
-            use();
-            try {
-                pages.from(from).entries().forEach((clientId, text) -> {
-                    // The entry on disk is stale if an older server version, which ignores these entries, has created a
-                    // new session for this client.
-                    if (isResident.test(clientId) && voided.add(clientId)) {
-                        repairs.put(UNPARKED.key(clientId), true);
-                    }
-                    if (!voided.contains(clientId)) {
-                        ParkedSession session = ParkedSession.parse(text);
-                        watch(session, true);
-                        subscriptionCount += session.row().subscriptions().size();
-                    }
-                });
-            } catch (RejectedException unreadable) {
-                onUnreadable(unreadable);
-                tailers.keepFilter(TopicFilter.of(TopicFilter.MULTI_LEVEL), true);
-            }
+    /** Call once, in the event loop task that restores the other sessions. */
+    void restore(ParkedSummary stored) {
+        if (pages.pageCount() == 0) {
+            return;
         }
+        use();
+        if (stored.unreadable != null) {
+            onUnreadable(stored.unreadable);
+            stored.filters.add(TopicFilter.of(TopicFilter.MULTI_LEVEL));
+        }
+        tailers.restoreKept(stored.filters);
+        charge();
+        AtomicBatch repairs = state.newBatch();
+        stored.replaced.forEach(clientId -> repairs.put(UNPARKED.key(clientId), true));
         state.store(repairs, new LoggingCallback<>("the end of replaced sessions"));
     }
 
@@ -140,14 +130,14 @@ final class ParkedSessions {
     }
 
     /** Registers the session's filters, so that references to matching messages are stored from now on. */
-    private void watch(ParkedSession session, boolean isRestored) {
+    private void watch(ParkedSession session) {
         for (String text : session.queueingFilters()) {
             TopicFilter filter = TopicFilter.of(text);
             sketch.add(filter);
             if (nextSketch != null) {
                 nextSketch.add(filter);
             }
-            tailers.keepFilter(filter, isRestored);
+            tailers.keepFilter(filter);
             QueueRetention.add(filter, topics);
         }
         firstParkedMs = Math.min(firstParkedMs, session.parkedMs());
@@ -196,8 +186,17 @@ final class ParkedSessions {
         }
     }
 
+    PagedMap pages() {
+        return pages;
+    }
+
+    /** Returns whether {@link #get} can be called without loading the client's page. */
+    boolean isKnown(String clientId) {
+        return voided.contains(clientId) || pages.isLoaded(clientId);
+    }
+
     /**
-     * Returns the client's parked session, which may have expired, or null.
+     * Returns the client's parked session, which may have expired, or null. It must be {@linkplain #isKnown known}.
      *
      * @throws RejectedException if its page cannot be read
      */
@@ -208,7 +207,7 @@ final class ParkedSessions {
     }
 
     /**
-     * Returns the sessions of one on-disk page, starting at the given client id.
+     * Returns the sessions of one loaded page, starting at the given client id.
      *
      * @throws RejectedException if that page cannot be read
      */
@@ -279,6 +278,7 @@ final class ParkedSessions {
         private final PagedMap.Rewrite rewrite = pages.rewrite();
         private final AtomicBatch batch = state.newBatch();
         private final List<String> clientIds = new ArrayList<>();
+        private final List<String> reserved = new ArrayList<>();
         private final Map<String, ParkedSession> expired = new HashMap<>();
         private long addedSubscriptions;
 
@@ -290,15 +290,28 @@ final class ParkedSessions {
             return rewrite.isFull() || batch.bytes() > 512 * 1024;
         }
 
-        boolean park(String clientId, ParkedSession session) {
-            if (!put(clientId, session.text())) {
+        /**
+         * Begins to park a session whose entries have yet to be read. From now on, references to its messages are
+         * stored, and {@link #store} must follow.
+         *
+         * @return false if its page cannot be read
+         */
+        boolean reserve(String clientId, ParkedSession session, long entriesBytes) {
+            if (!rewrite.reserve(clientId, clientId.length() + session.text().length() + entriesBytes)) {
                 return false;
             }
-
+            isRewriting = true;
+            busy.add(clientId);
+            reserved.add(clientId);
             use();
-            watch(session, false);
-            addedSubscriptions += session.row().subscriptions().size();
+            watch(session);
             return true;
+        }
+
+        /** Adds a reserved session. */
+        void park(String clientId, ParkedSession session) {
+            boolean unused = put(clientId, session.text());
+            addedSubscriptions += session.row().subscriptions().size();
         }
 
         private boolean put(String clientId, @Nullable String text) {
@@ -316,6 +329,7 @@ final class ParkedSessions {
             busy.addAll(clientIds);
             rewrite.store(batch, new BackgroundStep(isStored -> {
                 isRewriting = false;
+                reserved.forEach(busy::remove);
                 clientIds.forEach(busy::remove);
                 if (isStored) {
                     clientIds.forEach(voided::remove);
@@ -331,21 +345,30 @@ final class ParkedSessions {
         }
     }
 
-    /** Removes invalid entries if there are too many. Returns whether the removal has started. */
-    boolean removeVoid(Consumer<Boolean> next) {
-        if (voided.size() <= VOID_COUNT_MAX) {
-            return false;
-        }
+    boolean hasManyVoid() {
+        return voided.size() > VOID_COUNT_MAX;
+    }
+
+    /** Returns the keys whose pages {@link #removeVoid} needs. */
+    Stream<String> voidPages() {
+        return pages.pagesFrom("", voided::ceiling);
+    }
+
+    /** Removes the first invalid entries, as far as their pages are loaded. */
+    void removeVoid(Consumer<Boolean> next) {
         Changes changes = new Changes();
-        for (Iterator<String> ids = voided.iterator(); ids.hasNext() && !changes.isFull(); ) {
-            boolean unused = changes.put(ids.next(), null);
+        for (String clientId : voided) {
+            if (changes.isFull() || !pages.isLoaded(clientId)) {
+                break;
+            }
+            boolean unused = changes.put(clientId, null);
         }
         changes.store(isStored -> next.accept(isStored && !changes.clientIds.isEmpty()));
-        return true;
     }
 
     /** Begins a search for expired sessions if one is due. Call once per second. */
     void sweep() {
+        pages.releaseAbandoned();
         if (nextSketch == null && !isRewriting && context.pubSub().nowMs() >= Math.max(firstExpiryMs, nextScanMs)) {
             nextSketch = new FilterSketch();
             firstExpiryMs = Long.MAX_VALUE;
@@ -354,6 +377,10 @@ final class ParkedSessions {
     }
 
     private void scan(String from) {
+        pages.loadAhead(pages.pagesFrom(from).limit(PAGES_PER_STEP), () -> scanLoaded(from));
+    }
+
+    private void scanLoaded(String from) {
         if (isRewriting || discards.isBusy()) {
             context.pubSub().later(1, () -> scan(from));
             return;
@@ -362,7 +389,7 @@ final class ParkedSessions {
         long nowMs = context.pubSub().nowMs();
         Changes changes = new Changes();
         String next = from;
-        for (int i = 0; i < PAGES_PER_STEP && next != null && !changes.isFull(); i++) {
+        for (int i = 0; i < PAGES_PER_STEP && next != null && pages.isLoaded(next) && !changes.isFull(); i++) {
             try {
                 from(next).entries().forEach((clientId, session) -> {
                     long expiresMs = session.heldExpiresMs(context.pubSub());

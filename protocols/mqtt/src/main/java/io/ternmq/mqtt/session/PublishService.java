@@ -19,6 +19,7 @@ import io.ternmq.pubsub.Publication;
 import io.ternmq.pubsub.PublicationBatch;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -101,6 +102,17 @@ public final class PublishService {
                     from, content, topic, callback.after(ready -> store(from, content, packetId, false, callback)));
             return;
         }
+        if (error == null && needsPage(content)) {
+            BooleanSupplier isAwaited = session == null ? () -> true : session.keepsConnection();
+            sessions.retained().pages().load(content.topic(), isAwaited, () -> {
+                if (isAwaited.getAsBoolean()) {
+                    store(from, content, packetId, callback);
+                } else { // The message could overtake those of the client's next connection.
+                    callback.onUnknown("the connection has ended");
+                }
+            });
+            return;
+        }
         Charge reserved = pubSub.memory().newCharge(MemoryUse.METADATA);
         if (error == null && content.isRetained() && content.payload().length > 0) {
             error = sessions.reserveRetained(
@@ -119,6 +131,10 @@ public final class PublishService {
         } else {
             callback.onRejected(error);
         }
+    }
+
+    private boolean needsPage(PublishContent content) {
+        return content.isRetained() && content.payload().length > 0 && sessions.needsPageToRetain(content.topic());
     }
 
     private @Nullable RejectedException checkPacketIdMemory(MqttSession session) {
@@ -146,9 +162,15 @@ public final class PublishService {
                                 sessions.received(session, packetId, published.shard());
                             }
                             if (retains && !published.isDuplicate()) {
-                                sessions.retain(published.shard(), content.topic(), published.retained());
+                                sessions.retainedMessages()
+                                        .stored(
+                                                published.shard(),
+                                                content.topic(),
+                                                published.retained(),
+                                                () -> callback.onSuccess(true));
+                            } else {
+                                callback.onSuccess(true);
                             }
-                            callback.onSuccess(true);
                         }));
     }
 
@@ -191,11 +213,11 @@ public final class PublishService {
     }
 
     /**
-     * Returns whether publishing to this name may have to create a topic first. Later messages could overtake the
-     * message while the topic is being created.
+     * Returns whether publishing the message may have to create a topic or load a page first. Later messages could
+     * overtake it meanwhile.
      */
-    public boolean mayCreateTopic(String name) {
-        return pubSub.publisher().mayCreate(place(name).topic(), name);
+    public boolean mayBeOvertaken(PublishContent content) {
+        return pubSub.publisher().mayCreate(place(content.topic()).topic(), content.topic()) || needsPage(content);
     }
 
     /** Releases a QoS 2 packet id, and completes once that is persisted. */

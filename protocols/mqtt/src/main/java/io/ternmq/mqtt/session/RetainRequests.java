@@ -126,6 +126,10 @@ final class RetainRequests {
 
         private void write(ApplicationMessage message) {
             String name = message.topic();
+            if (sessions.needsPageToRetain(name)) {
+                sessions.retained().pages().load(name, () -> write(message));
+                return;
+            }
             Charge reserved = pubSub.memory().newCharge(MemoryUse.METADATA);
             RejectedException full = message.payload().length == 0
                     ? null
@@ -144,10 +148,8 @@ final class RetainRequests {
                     pubSub.caller().address(),
                     pubSub.nowMs());
             Callback<Publisher.Published> callback = Callback.of(
-                    published -> {
-                        sessions.retain(published.shard(), name, published.retained());
-                        onCompleted();
-                    },
+                    published -> sessions.retainedMessages()
+                            .stored(published.shard(), name, published.retained(), this::onCompleted),
                     failure -> onFailed(message, failure));
             pubSub.publisher().retainAlone(publication, new ReservationCallback<>(reserved, callback));
         }

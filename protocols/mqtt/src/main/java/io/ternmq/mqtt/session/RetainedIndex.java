@@ -46,11 +46,11 @@ final class RetainedIndex {
      * A recent change, held on the heap and stored as a row.
      *
      * @param ref may be a tombstone
-     * @param isPaged whether the on-disk pages also have an entry for its topic
+     * @param isPaged whether the on-disk pages also have an entry for its topic; null until that page has been loaded
      */
-    private record Recent(RetainedRef ref, boolean isPaged) {
+    private record Recent(RetainedRef ref, @Nullable Boolean isPaged) {
         int countDifference() {
-            return (ref.isTombstone() ? 0 : 1) - (isPaged ? 1 : 0);
+            return isPaged == null ? 0 : (ref.isTombstone() ? 0 : 1) - (isPaged ? 1 : 0);
         }
     }
 
@@ -69,8 +69,33 @@ final class RetainedIndex {
         return 2 * charge.bytes() + (long) (ROW_BYTES - ENTRY_BYTES) * recent.size();
     }
 
+    /** A new row counts from {@link #onPaged} on. */
     long count() {
         return pages.count() + countDifference;
+    }
+
+    boolean isEmpty() {
+        return pages.count() == 0 && recent.isEmpty();
+    }
+
+    PagedMap pages() {
+        return pages;
+    }
+
+    /** Returns whether {@link #get} can be called without loading the topic's page. */
+    boolean isKnown(String topic) {
+        return isCounted(topic) || pages.isLoaded(topic);
+    }
+
+    /** Returns whether the topic has a row for which {@link #onPaged} has been called. */
+    boolean isCounted(String topic) {
+        Recent row = recent.get(topic);
+        return row != null && row.isPaged != null;
+    }
+
+    /** Returns one key for each page that the rows from the given name on belong into. */
+    Stream<String> pagesOfRows(String topic) {
+        return pages.pagesFrom(topic, recent::ceilingKey);
     }
 
     /** Returns the rows from the given name on, in order. The index must not change while they are consumed. */
@@ -86,13 +111,16 @@ final class RetainedIndex {
         return row == null ? null : row.ref;
     }
 
-    /** Sets or removes the topic's in-memory entry (row). Without one, the entry on disk applies. */
+    /**
+     * Sets or removes the topic's in-memory entry (row). Without one, the entry on disk applies. If the topic had no
+     * row, {@link #onPaged} must follow.
+     */
     void putRow(String topic, @Nullable RetainedRef ref) {
         Recent previous = recent.get(topic);
-        set(topic, ref == null ? null : new Recent(ref, previous == null ? paged(topic) != null : previous.isPaged));
+        set(topic, ref == null ? null : new Recent(ref, previous == null ? null : previous.isPaged));
     }
 
-    /** Called when an entry was written to the pages or removed from them. */
+    /** Called when an entry was looked up in the pages, written to them or removed from them. */
     void onPaged(String topic, boolean isPaged) {
         Recent row = recent.get(topic);
         if (row != null) {
@@ -117,7 +145,9 @@ final class RetainedIndex {
         return row == null ? paged(topic) : row.ref.isTombstone() ? null : row.ref;
     }
 
-    private @Nullable RetainedRef paged(String topic) {
+    /** Returns the entry on disk, whose page must be loaded. */
+    @Nullable
+    RetainedRef paged(String topic) {
         try {
             String text = pages.get(topic);
             return text == null ? null : parse(text);
@@ -127,7 +157,7 @@ final class RetainedIndex {
         }
     }
 
-    /** Returns the retained messages from the given topic name on, up to the end of one on-disk page. */
+    /** Returns the retained messages from the given topic name on, up to the end of its loaded page. */
     PagedMap.Slice<RetainedRef> from(String topic) {
         NavigableMap<String, RetainedRef> entries = new TreeMap<>();
         String next = pages.nextPage(topic);

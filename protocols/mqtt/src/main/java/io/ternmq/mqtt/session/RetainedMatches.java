@@ -6,7 +6,9 @@ import io.ternmq.pubsub.RetainedRef;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,8 +45,9 @@ final class RetainedMatches {
         int wildcard = filter.indexOf('+') < 0 ? filter.indexOf('#') : filter.indexOf('+');
         this.prefix = wildcard < 0 ? null : filter.substring(0, wildcard);
         this.parent = wildcard < 0 ? filter : filter.substring(0, Math.max(0, wildcard - 1));
-        this.isParentDue = (wildcard < 0 || filter.charAt(wildcard) == '#') && index.get(parent) != null;
-        this.next = index.count() == 0 ? null : prefix;
+        this.isParentDue = (wildcard < 0 || filter.charAt(wildcard) == '#')
+                && (!index.isKnown(parent) || index.get(parent) != null);
+        this.next = index.isEmpty() ? null : prefix;
     }
 
     int qos() {
@@ -60,16 +63,41 @@ final class RetainedMatches {
         return sliceCount;
     }
 
+    /** Returns whether {@link #poll} makes no progress until a {@link #load}. */
+    boolean needsPage() {
+        return isParentDue
+                ? !index.isKnown(parent)
+                : next != null && !index.pages().isLoaded(next);
+    }
+
+    /** Returns a key for each page that the next poll may need, in order. */
+    Stream<String> pages() {
+        String start = prefix;
+        return Stream.concat(
+                isParentDue && !index.isKnown(parent) ? Stream.of(parent) : Stream.empty(),
+                next == null || start == null
+                        ? Stream.empty()
+                        : index.pages().pagesFrom(next).limit(SLICES_PER_POLL).takeWhile(key -> key.startsWith(start)));
+    }
+
+    /** Like {@link PagedMap#load(String, BooleanSupplier, Runnable)}, for the next poll. */
+    void load(BooleanSupplier isAwaited, Runnable step) {
+        index.pages().loadAhead(pages(), isAwaited, step);
+    }
+
     /** Returns up to {@code countMax} further deliveries. The result may be empty although more follow. */
     List<MqttDelivery> poll(int countMax) {
         List<MqttDelivery> portion = new ArrayList<>();
+        sliceCount = 0;
+        if (needsPage()) {
+            return portion;
+        }
         if (isParentDue) {
             isParentDue = false;
             offer(parent, index.get(parent), portion);
         }
         TopicFilter filter = TopicFilter.of(options.filter());
-        sliceCount = 0;
-        while (sliceCount < SLICES_PER_POLL && next != null && prefix != null) {
+        while (sliceCount < SLICES_PER_POLL && next != null && prefix != null && !needsPage()) {
             sliceCount++;
             PagedMap.Slice<RetainedRef> slice = index.from(next);
             for (Map.Entry<String, RetainedRef> entry : slice.entries().entrySet()) {

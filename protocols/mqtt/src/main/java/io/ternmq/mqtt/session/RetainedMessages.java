@@ -85,29 +85,76 @@ final class RetainedMessages {
         pagedShards.set(shard, rows.isPaged());
         rows.retained().forEach((topic, ref) -> {
             index.onLoaded(ref);
-            RetainedRef current = ref.isTombstone() ? index.get(topic) : null;
-            if (current != null && current.shard() != shard) {
-                forgetStale(topic, ref);
+            if (ref.isTombstone()) {
+                loadTombstone(topic, ref);
             } else {
-                put(shard, topic, ref);
+                put(shard, topic, ref, () -> {});
             }
         });
     }
 
-    /** @param entry the topic's new retained message or tombstone; null if the shard has removed its row */
-    void stored(int shard, String topic, @Nullable RetainedRef entry) {
+    /** A tombstone does not hide the message of another shard. */
+    private void loadTombstone(String topic, RetainedRef tombstone) {
+        RetainedRef row = index.row(topic);
+        if (row == null) {
+            index.putRow(topic, tombstone);
+            pages.load(topic, () -> {
+                RetainedRef paged = lookUp(topic);
+                if (paged != null && paged.shard() != tombstone.shard() && tombstone.equals(index.row(topic))) {
+                    index.putRow(topic, null);
+                    forgetStale(topic, tombstone);
+                }
+            });
+        } else if (row.isTombstone()) {
+            put(tombstone.shard(), topic, tombstone, () -> {});
+        } else {
+            forgetStale(topic, tombstone);
+        }
+    }
+
+    /**
+     * Subscribers see the change at once.
+     *
+     * @param entry the topic's new retained message or tombstone; null if the shard has removed its row
+     * @param next runs once the change also counts toward the limit, which may need a page
+     */
+    void stored(int shard, String topic, @Nullable RetainedRef entry, Runnable next) {
         if (entry != null) {
             index.onPublished(entry);
         }
-        put(shard, topic, entry);
-        page();
+        put(shard, topic, entry, () -> {
+            page();
+            next.run();
+        });
     }
 
-    private void put(int shard, String topic, @Nullable RetainedRef entry) {
+    private void put(int shard, String topic, @Nullable RetainedRef entry, Runnable next) {
         RetainedRef row = index.row(topic);
-        RetainedRef previous = row == null ? index.get(topic) : row;
         index.putRow(topic, entry);
-        // The replaced message is in another shard, because it was stored before the topic was spread over the shards.
+        // The topic may have been deleted after the message was stored but before the shard's response arrived here.
+        if (entry != null && !entry.isTombstone() && isDeleted(topic, entry)) {
+            isDue = true;
+        }
+        if (row == null) {
+            pages.load(topic, () -> {
+                removeReplaced(shard, topic, lookUp(topic));
+                next.run();
+            });
+        } else {
+            removeReplaced(shard, topic, row);
+            next.run();
+        }
+    }
+
+    /** Returns the topic's entry in its loaded page, and lets its row count. */
+    private @Nullable RetainedRef lookUp(String topic) {
+        RetainedRef paged = index.paged(topic);
+        index.onPaged(topic, paged != null);
+        return paged;
+    }
+
+    /** A replaced message is in another shard if it was stored before the topic was spread over the shards. */
+    private void removeReplaced(int shard, String topic, @Nullable RetainedRef previous) {
         if (previous != null && previous.shard() != shard) {
             if (previous.isTombstone()) {
                 forgetStale(topic, previous);
@@ -117,10 +164,6 @@ final class RetainedMessages {
                         Map.of(topic, previous),
                         new LoggingCallback<>("the removal of a replaced retained message"));
             }
-        }
-        // The topic may have been deleted after the message was stored but before the shard's response arrived here.
-        if (entry != null && !entry.isTombstone() && isDeleted(topic, entry)) {
-            isDue = true;
         }
     }
 
@@ -137,19 +180,35 @@ final class RetainedMessages {
 
     /** Removes retained messages of one shard, except those that have been replaced. */
     void remove(int shard, Map<String, RetainedRef> expected, Callback<Boolean> callback) {
-        publisher.removeRetained(shard, expected, callback.after(stored -> {
-            expected.forEach((topic, entry) -> {
-                if (entry.equals(index.get(topic))) {
-                    index.putRow(topic, pagedShards.get(shard) ? entry.tombstone() : null);
+        Consumer<String> onRemoved = topic -> {
+            RetainedRef entry = index.get(topic);
+            if (entry != null && entry.equals(expected.get(topic))) {
+                boolean hadRow = index.row(topic) != null;
+                index.putRow(topic, pagedShards.get(shard) ? entry.tombstone() : null);
+                if (!hadRow) {
+                    index.onPaged(topic, true);
                 }
+            }
+        };
+        publisher.removeRetained(shard, expected, callback.after(stored -> {
+            List<String> onDisk = new ArrayList<>();
+            for (String topic : expected.keySet()) {
+                if (index.row(topic) == null) {
+                    onDisk.add(topic);
+                } else {
+                    onRemoved.accept(topic);
+                }
+            }
+            pages.loadEach(onDisk, onRemoved, () -> {
+                page();
+                callback.onSuccess(true);
             });
-            page();
-            callback.onSuccess(true);
         }));
     }
 
     /** Call once per second. */
     void sweep() {
+        pages.releaseAbandoned();
         if (isDue && !isCleaning) {
             isDue = false;
             isCleaning = true;
@@ -160,10 +219,16 @@ final class RetainedMessages {
     }
 
     private void clean(String from) {
+        pages.loadAhead(pages.pagesFrom(from).limit(SLICES_PER_STEP), () -> cleanLoaded(from));
+    }
+
+    private void cleanLoaded(String from) {
         Map<String, RetainedRef> deleted = new HashMap<>();
         String next = from;
         long chars = 0;
-        for (int i = 0; i < SLICES_PER_STEP && next != null && chars < COMMAND_CHARS_MAX / 4; i++) {
+        for (int i = 0;
+                i < SLICES_PER_STEP && next != null && pages.isLoaded(next) && chars < COMMAND_CHARS_MAX / 4;
+                i++) {
             PagedMap.Slice<RetainedRef> slice = index.from(next);
             next = slice.next();
             for (Map.Entry<String, RetainedRef> entry : slice.entries().entrySet()) {
@@ -193,6 +258,10 @@ final class RetainedMessages {
             return;
         }
         isPaging = true;
+        pages.loadAhead(index.pagesOfRows(pagingFrom), this::writePages);
+    }
+
+    private void writePages() {
         Map<String, RetainedRef> rows = new LinkedHashMap<>();
         PagedMap.Rewrite rewrite = pages.rewrite();
         long excessBytes = index.residentBytes() - limit.targetBytes();
@@ -200,6 +269,8 @@ final class RetainedMessages {
         Iterator<Map.Entry<String, RetainedRef>> candidates =
                 index.rowsFrom(pagingFrom).iterator();
         boolean isFromStart = pagingFrom.isEmpty();
+        boolean hasFailed = false;
+        String missing = null;
         while (candidates.hasNext() && !rewrite.isFull() && chars < Math.min(COMMAND_CHARS_MAX, excessBytes / 2 + 1)) {
             Map.Entry<String, RetainedRef> row = candidates.next();
             RetainedRef ref = row.getValue();
@@ -209,15 +280,27 @@ final class RetainedMessages {
                     markPaged(ref.shard());
                     return;
                 }
+                if (!pages.isLoaded(row.getKey())) {
+                    missing = row.getKey();
+                    break;
+                }
+                if (!index.isCounted(row.getKey())) {
+                    continue; // Its lookup runs later in this task, and must find the entry that it replaces.
+                }
                 if (rewrite.put(row.getKey(), ref.isTombstone() ? null : RetainedIndex.text(ref))) {
                     rows.put(row.getKey(), ref);
                     chars += ROW_CHARS + row.getKey().length();
+                } else {
+                    hasFailed = true;
                 }
             }
         }
-        pagingFrom = candidates.hasNext() ? candidates.next().getKey() : "";
+        pagingFrom = missing != null
+                ? missing
+                : candidates.hasNext() ? candidates.next().getKey() : "";
         if (rows.isEmpty()) {
-            onPaged(!isFromStart);
+            // Rows may have left during the load, and that is no reason to pause.
+            onPaged(excessBytes < 0 || (!hasFailed && (missing != null || !isFromStart)));
             return;
         }
         rewrite.store(context.pubSub().state().newBatch(), new BackgroundStep(isStored -> {

@@ -47,11 +47,15 @@ public final class SessionAdministration {
 
     public void sessions(
             MqttAdmin.SessionQuery query, Page.Request page, Callback<Page<MqttAdmin.MqttSessionView>> callback) {
-        Page<MqttSession> found = listing.sessions(
+        listing.sessions(
                 query.prefix(),
                 session -> (query.user().isEmpty() || query.user().equals(Principal.nameOf(session.owner())))
                         && (query.connected() == null || query.connected() == (session.connection() != null)),
-                page);
+                page,
+                callback.after(found -> view(found, callback)));
+    }
+
+    private void view(Page<MqttSession> found, Callback<Page<MqttAdmin.MqttSessionView>> callback) {
         listing.countParked(
                 found.items().stream().map(MqttSession::clientId).toList(),
                 callback.after(counts -> callback.onSuccess(
@@ -85,9 +89,17 @@ public final class SessionAdministration {
         return session;
     }
 
-    public void deleteSession(String clientId, Callback<Boolean> callback) {
-        require(clientId);
-        sessions.parking().unpark(clientId, parked -> false, callback.after(unparked -> {
+    /** @param started runs once the session is found and its deletion has begun */
+    public void deleteSession(String clientId, Runnable started, Callback<Boolean> callback) {
+        listing.load(clientId, callback, () -> {
+            require(clientId);
+            delete(clientId, callback);
+            started.run();
+        });
+    }
+
+    private void delete(String clientId, Callback<Boolean> callback) {
+        sessions.parking().unpark(clientId, () -> true, parked -> false, callback.after(unparked -> {
             MqttSession resident = sessions.resident(clientId);
             if (resident == null) {
                 callback.onSuccess(true);
@@ -98,7 +110,8 @@ public final class SessionAdministration {
     }
 
     /** The cursor is the length of the client id, a colon, the client id and the filter. */
-    public Page<MqttAdmin.MqttSubscriptionView> subscriptions(String clientId, String topic, Page.Request page) {
+    public void subscriptions(
+            String clientId, String topic, Page.Request page, Callback<Page<MqttAdmin.MqttSubscriptionView>> callback) {
         String afterClient = "";
         String afterFilter = "";
         if (!page.after().isEmpty()) {
@@ -111,26 +124,47 @@ public final class SessionAdministration {
                 throw AdminException.invalidCursor(page.after());
             }
         }
-        List<MqttAdmin.MqttSubscriptionView> found = new ArrayList<>();
-        // An empty filter in the cursor means that all subscriptions of the cursor's session have been listed.
-        MqttSession first = listing.find(clientId.isEmpty() ? afterClient : clientId);
-        if (first != null && (!afterFilter.isEmpty() || afterClient.isEmpty())) {
-            addSubscriptions(first, topic, afterFilter, page.limit() + 1, found);
-        }
-        String next = null;
-        if (clientId.isEmpty() && found.size() <= page.limit()) {
-            Page<MqttSession> others = listing.sessions(
+        subscriptions(clientId, topic, afterClient, afterFilter, page.limit(), callback);
+    }
+
+    private void subscriptions(
+            String clientId,
+            String topic,
+            String afterClient,
+            String afterFilter,
+            int limit,
+            Callback<Page<MqttAdmin.MqttSubscriptionView>> callback) {
+        String firstId = clientId.isEmpty() ? afterClient : clientId;
+        listing.load(firstId, callback, () -> {
+            List<MqttAdmin.MqttSubscriptionView> found = new ArrayList<>();
+            // An empty filter in the cursor means that all subscriptions of the cursor's session have been listed.
+            MqttSession first = listing.find(firstId);
+            if (first != null && (!afterFilter.isEmpty() || afterClient.isEmpty())) {
+                addSubscriptions(first, topic, afterFilter, limit + 1, found);
+            }
+            if (!clientId.isEmpty() || found.size() > limit) {
+                callback.onSuccess(page(found, limit, null));
+                return;
+            }
+            listing.sessions(
                     "",
                     session -> matching(session, topic).findAny().isPresent(),
-                    new Page.Request(afterClient, page.limit()));
-            others.items().forEach(session -> addSubscriptions(session, topic, "", page.limit() + 1, found));
-            next = others.next() == null ? null : cursor(others.next(), "");
-        }
-        if (found.size() <= page.limit()) {
+                    new Page.Request(afterClient, limit),
+                    callback.after(others -> {
+                        others.items().forEach(session -> addSubscriptions(session, topic, "", limit + 1, found));
+                        String next = others.next();
+                        callback.onSuccess(page(found, limit, next == null ? null : cursor(next, "")));
+                    }));
+        });
+    }
+
+    private static Page<MqttAdmin.MqttSubscriptionView> page(
+            List<MqttAdmin.MqttSubscriptionView> found, int limit, @Nullable String next) {
+        if (found.size() <= limit) {
             return new Page<>(found, next);
         }
-        MqttAdmin.MqttSubscriptionView last = found.get(page.limit() - 1);
-        return new Page<>(found.subList(0, page.limit()), cursor(last.clientId(), last.filter()));
+        MqttAdmin.MqttSubscriptionView last = found.get(limit - 1);
+        return new Page<>(found.subList(0, limit), cursor(last.clientId(), last.filter()));
     }
 
     private static String cursor(String clientId, String filter) {
@@ -160,7 +194,12 @@ public final class SessionAdministration {
 
     public void deleteSubscription(String clientId, String filter, Callback<Boolean> callback) {
         sessions.parking()
-                .unpark(clientId, parked -> true, callback.after(unparked -> unsubscribe(clientId, filter, callback)));
+                .unpark(
+                        clientId,
+                        () -> true,
+                        parked -> true,
+                        callback.after(unparked ->
+                                listing.load(clientId, callback, () -> unsubscribe(clientId, filter, callback))));
     }
 
     private void unsubscribe(String clientId, String filter, Callback<Boolean> callback) {
@@ -183,12 +222,23 @@ public final class SessionAdministration {
         return pubSub.publisher().isLoaded();
     }
 
-    /** Returns the topic names that have a retained message. */
-    public Page<String> retainedTopics(TopicFilter filter, Page.Request page) {
+    /** Finds the topic names that have a retained message. */
+    public void retainedTopics(TopicFilter filter, Page.Request page, Callback<Page<String>> callback) {
         String prefix = filter.levels().stream()
                 .takeWhile(level -> !level.equals(TopicFilter.SINGLE_LEVEL) && !level.equals(TopicFilter.MULTI_LEVEL))
                 .collect(Collectors.joining("/"));
-        return listing.retained(prefix, filter::matches, page);
+        listing.retained(prefix, filter::matches, page, callback);
+    }
+
+    /** Looks up the retained messages of the topics, except those of deleted topics. */
+    private void findLive(List<String> topics, Callback<Map<String, RetainedRef>> callback) {
+        Map<String, RetainedRef> found = new HashMap<>();
+        sessions.retained()
+                .pages()
+                .loadEach(
+                        topics,
+                        topic -> found.compute(topic, (same, old) -> live(topic)),
+                        () -> callback.onSuccess(found));
     }
 
     private @Nullable RetainedRef live(String topic) {
@@ -204,11 +254,16 @@ public final class SessionAdministration {
     /** Reads the retained messages of the topics, except those that have expired or were deleted. */
     public void readRetained(
             List<String> topics, int bodyBytesMax, Callback<List<MqttAdmin.RetainedMessage>> callback) {
-        long[] locations = topics.stream()
-                .map(this::live)
-                .filter(Objects::nonNull)
-                .mapToLong(RetainedRef::location)
-                .toArray();
+        findLive(topics, callback.after(live -> {
+            long[] locations = topics.stream()
+                    .flatMap(topic -> Stream.ofNullable(live.get(topic)))
+                    .mapToLong(RetainedRef::location)
+                    .toArray();
+            readRetained(locations, bodyBytesMax, callback);
+        }));
+    }
+
+    private void readRetained(long[] locations, int bodyBytesMax, Callback<List<MqttAdmin.RetainedMessage>> callback) {
         int bytesMax = Math.min(bodyBytesMax, PAGE_BODY_BYTES_MAX / Math.max(1, locations.length));
         MqttAdmin.@Nullable RetainedMessage[] found = new MqttAdmin.RetainedMessage[locations.length];
         long nowMs = pubSub.nowMs();
@@ -234,11 +289,12 @@ public final class SessionAdministration {
 
     /** Deletes the retained messages of the topics, unless they are replaced meanwhile. The result is their number. */
     public void deleteRetained(List<String> topics, Callback<Integer> callback) {
-        Queue<Map.Entry<String, RetainedRef>> left = topics.stream()
-                .flatMap(topic -> Stream.ofNullable(live(topic)).map(entry -> Map.entry(topic, entry)))
-                .sorted(Comparator.comparingInt(entry -> entry.getValue().shard()))
-                .collect(Collectors.toCollection(ArrayDeque::new));
-        deleteNext(left, 0, callback);
+        findLive(topics, callback.after(live -> {
+            Queue<Map.Entry<String, RetainedRef>> left = live.entrySet().stream()
+                    .sorted(Comparator.comparingInt(entry -> entry.getValue().shard()))
+                    .collect(Collectors.toCollection(ArrayDeque::new));
+            deleteNext(left, 0, callback);
+        }));
     }
 
     private void deleteNext(Queue<Map.Entry<String, RetainedRef>> left, int deleted, Callback<Integer> callback) {
@@ -256,11 +312,9 @@ public final class SessionAdministration {
             batch.put(next.getKey(), next.getValue());
             chars += ROW_CHARS + next.getKey().length();
         }
-        sessions.retainedMessages().remove(shard, batch, callback.after(stored -> {
-            long removedCount = batch.keySet().stream()
-                    .filter(topic -> sessions.retained().get(topic) == null)
-                    .count();
-            deleteNext(left, deleted + (int) removedCount, callback);
-        }));
+        Callback<Map<String, RetainedRef>> counting =
+                callback.after(kept -> deleteNext(left, deleted + batch.size() - kept.size(), callback));
+        sessions.retainedMessages()
+                .remove(shard, batch, callback.after(stored -> findLive(List.copyOf(batch.keySet()), counting)));
     }
 }

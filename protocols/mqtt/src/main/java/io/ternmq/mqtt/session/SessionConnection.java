@@ -16,6 +16,8 @@ public interface SessionConnection {
     /** Returns the owner of the memory that this client's requests take. */
     Owner owner();
 
+    boolean isOpen();
+
     /** Returns whether the client has closed the connection but its earlier packets are still being processed. */
     boolean isDraining();
 

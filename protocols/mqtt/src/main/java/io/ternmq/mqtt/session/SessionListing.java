@@ -2,15 +2,17 @@ package io.ternmq.mqtt.session;
 
 import io.ternmq.admin.Page;
 import io.ternmq.protocol.request.Callback;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.pubsub.LocalReads;
 import io.ternmq.pubsub.PagedMap;
+import io.ternmq.pubsub.RetainedRef;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,20 @@ final class SessionListing {
 
     SessionListing(MqttSessions sessions) {
         this.sessions = sessions;
+    }
+
+    /** Returns the step with its rejection passed to the callback, for running it in a later task. */
+    private static Runnable rejectingTo(Callback<?> callback, Runnable step) {
+        return () -> callback.<Boolean>after(loaded -> step.run()).onSuccess(true);
+    }
+
+    /** Runs a step that may call {@link #find} for the client. The callback receives its rejection. */
+    void load(String clientId, Callback<?> callback, Runnable step) {
+        if (sessions.resident(clientId) == null) {
+            sessions.parked().pages().load(clientId, rejectingTo(callback, step));
+        } else {
+            rejectingTo(callback, step).run();
+        }
     }
 
     @Nullable
@@ -56,18 +72,29 @@ final class SessionListing {
     /** Counts, for each parked client in the list, the messages that have arrived since it was parked. */
     void countParked(List<String> clientIds, Callback<Map<String, Integer>> callback) {
         Map<String, ParkedSession> parked = new HashMap<>();
-        for (String clientId : clientIds) {
-            ParkedSession session =
-                    sessions.resident(clientId) == null ? sessions.parked().get(clientId) : null;
-            if (session != null) {
-                parked.put(clientId, session);
+        List<RejectedException> failures = new ArrayList<>();
+        Consumer<String> collect = clientId -> {
+            try {
+                ParkedSession session =
+                        sessions.resident(clientId) == null ? sessions.parked().get(clientId) : null;
+                if (session != null) {
+                    parked.put(clientId, session);
+                }
+            } catch (RejectedException unreadable) {
+                failures.add(unreadable);
             }
-        }
-        if (parked.isEmpty()) {
-            callback.onSuccess(Map.of());
-        } else {
-            sessions.context().pubSub().state().offload(reads -> count(reads, parked), callback);
-        }
+        };
+        List<String> onDisk =
+                clientIds.stream().filter(id -> sessions.resident(id) == null).toList();
+        sessions.parked().pages().loadEach(onDisk, collect, () -> {
+            if (!failures.isEmpty()) {
+                callback.onRejected(failures.get(0));
+            } else if (parked.isEmpty()) {
+                callback.onSuccess(Map.of());
+            } else {
+                sessions.context().pubSub().state().offload(reads -> count(reads, parked), callback);
+            }
+        });
     }
 
     /** Runs on a reader thread. */
@@ -81,11 +108,13 @@ final class SessionListing {
         return counts;
     }
 
-    /** Returns the next page of matching sessions, ordered by client id. A short page is not necessarily the last. */
-    Page<MqttSession> sessions(String prefix, Predicate<MqttSession> isWanted, Page.Request request) {
-        List<MqttSession> found = new ArrayList<>();
-        String last = scan(this::from, prefix, request, (id, session) -> isWanted.test(session) && found.add(session));
-        return new Page<>(found, last);
+    /** Finds the next page of matching sessions, ordered by client id. A short page is not necessarily the last. */
+    void sessions(
+            String prefix,
+            Predicate<MqttSession> isWanted,
+            Page.Request request,
+            Callback<Page<MqttSession>> callback) {
+        new Scan<>(sessions.parked().pages(), this::from, prefix, isWanted, request, callback).run();
     }
 
     /** Returns the sessions from the given client id on, up to the end of one on-disk page. */
@@ -107,45 +136,76 @@ final class SessionListing {
         return new PagedMap.Slice<>(found, next);
     }
 
-    /**
-     * Returns the next page of matching topics that have a retained message. A short page is not necessarily the last.
-     */
-    Page<String> retained(String prefix, Predicate<String> isWanted, Page.Request request) {
-        List<String> found = new ArrayList<>();
-        String last = scan(
-                sessions.retained()::from, prefix, request, (topic, ref) -> isWanted.test(topic) && found.add(topic));
-        return new Page<>(found, last);
+    /** Finds the next page of matching topics that have a retained message. A short page is not necessarily the last. */
+    void retained(String prefix, Predicate<String> isWanted, Page.Request request, Callback<Page<String>> callback) {
+        new Scan<>(sessions.retained().pages(), this::retainedFrom, prefix, isWanted, request, callback).run();
     }
 
-    /**
-     * Visits the entries after the cursor that have the prefix, up to the request's limit.
-     *
-     * @return the last key visited, or null if no entry is left
-     */
-    private static <V> @Nullable String scan(
-            Function<String, PagedMap.Slice<V>> slices,
-            String prefix,
-            Page.Request request,
-            BiPredicate<String, V> take) {
-        String next = request.after().compareTo(prefix) < 0 ? prefix : request.after() + '\0';
-        String last = null;
-        int taken = 0;
-        for (int i = 0; next != null && next.startsWith(prefix); i++) {
-            if (i >= SLICES_MAX && last != null) {
-                return last;
-            }
-            PagedMap.Slice<V> slice = slices.apply(next);
-            for (Map.Entry<String, V> entry : slice.entries().entrySet()) {
-                if (!entry.getKey().startsWith(prefix)) {
-                    return null;
-                } else if (taken == request.limit()) {
-                    return last;
-                }
-                taken += take.test(entry.getKey(), entry.getValue()) ? 1 : 0;
-                last = entry.getKey();
-            }
-            next = slice.next();
+    private PagedMap.Slice<String> retainedFrom(String topic) {
+        PagedMap.Slice<RetainedRef> slice = sessions.retained().from(topic);
+        NavigableMap<String, String> names = new TreeMap<>();
+        slice.entries().keySet().forEach(name -> names.put(name, name));
+        return new PagedMap.Slice<>(names, slice.next());
+    }
+
+    /** Collects the entries after the cursor that have the prefix, up to the request's limit. */
+    private static final class Scan<V> {
+        private final PagedMap pages;
+        private final Function<String, PagedMap.Slice<V>> slices;
+        private final String prefix;
+        private final Predicate<V> isWanted;
+        private final int countMax;
+        private final Callback<Page<V>> callback;
+        private final List<V> found = new ArrayList<>();
+        private @Nullable String next;
+        private @Nullable String last;
+        private int sliceCount;
+
+        Scan(
+                PagedMap pages,
+                Function<String, PagedMap.Slice<V>> slices,
+                String prefix,
+                Predicate<V> isWanted,
+                Page.Request request,
+                Callback<Page<V>> callback) {
+            this.pages = pages;
+            this.slices = slices;
+            this.prefix = prefix;
+            this.isWanted = isWanted;
+            this.countMax = request.limit();
+            this.callback = callback;
+            this.next = request.after().compareTo(prefix) < 0 ? prefix : request.after() + '\0';
         }
-        return null;
+
+        void run() {
+            for (; next != null && next.startsWith(prefix); sliceCount++) {
+                if (sliceCount >= SLICES_MAX && last != null) {
+                    end(last);
+                    return;
+                }
+                if (!pages.isLoaded(next)) {
+                    pages.load(next, rejectingTo(callback, this::run));
+                    return;
+                }
+                PagedMap.Slice<V> slice = slices.apply(next);
+                for (Map.Entry<String, V> entry : slice.entries().entrySet()) {
+                    boolean hasPrefix = entry.getKey().startsWith(prefix);
+                    if (!hasPrefix || found.size() == countMax) {
+                        end(hasPrefix ? last : null);
+                        return;
+                    }
+                    if (isWanted.test(entry.getValue())) {
+                        found.add(entry.getValue());
+                    }
+                    last = entry.getKey();
+                }
+                next = slice.next();
+            }
+            end(null);
+        }
+
+        private void end(@Nullable String cursor) {
+            callback.onSuccess(new Page<>(found, cursor));
+        }
     }
 }

@@ -8,19 +8,23 @@ import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.pubsub.AtomicBatch;
+import io.ternmq.pubsub.LocalReads;
 import io.ternmq.pubsub.StateStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
-import java.util.Iterator;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 final class SessionParking {
     /** A session whose backlog or total filter length exceeds these limits is not parked. */
     private static final int ENTRIES_MAX = 1_000;
+
+    /** The size of a queue's entry in a page, with room for a few subscription identifiers. */
+    private static final int ENTRY_BYTES = 40;
 
     private static final int FILTER_CHARS_MAX = 64 * 1024;
 
@@ -69,6 +76,20 @@ final class SessionParking {
     /** Set when an attempt moves no session to disk, and cleared by the next sweep. */
     private boolean isPaused;
 
+    private boolean isLoading;
+
+    /**
+     * A session as it was when its parking began. Later messages reach it by {@link ParkedReference}.
+     *
+     * @param stored lacks the entries, which are at the offsets from {@code begin} to before {@code end}
+     */
+    private record Snapshot(
+            MqttSession session, ParkedSession stored, String queue, long begin, long end, long droppedCount) {
+        long entriesBytes() {
+            return ENTRY_BYTES * Math.max(0, end - begin);
+        }
+    }
+
     SessionParking(SessionContext context, MqttSessions sessions, ParkedSessions parked) {
         this.context = context;
         this.state = context.pubSub().state();
@@ -105,46 +126,119 @@ final class SessionParking {
 
     /** Begins to park sessions, if that is needed. */
     void work() {
-        if (isPaused
-                || parked.isRewriting()
-                || parked.removeVoid(this::onStored)
-                || !limit.isExceeded(offlineBytes, parked.isUsed())) {
+        if (isPaused || isLoading || parked.isRewriting()) {
             return;
         }
+        if (parked.hasManyVoid()) {
+            load(parked.voidPages(), () -> parked.removeVoid(this::onStored));
+        } else if (limit.isExceeded(offlineBytes, parked.isUsed())) {
+            load(parked.pages().pagesFrom(from, offline::ceilingKey), this::park);
+        }
+    }
+
+    private void load(Stream<String> clientIds, Runnable rewrite) {
+        isLoading = true;
+        parked.pages().loadAhead(clientIds, () -> {
+            isLoading = false;
+            if (!parked.isRewriting()) {
+                rewrite.run();
+            }
+        });
+    }
+
+    private void park() {
         ParkedSessions.Changes changes = parked.newChanges();
-        List<MqttSession> chosen = new ArrayList<>();
+        List<Snapshot> chosen = new ArrayList<>();
         long excessBytes = offlineBytes - limit.targetBytes();
         boolean isFromStart = from.isEmpty();
-        Iterator<Map.Entry<String, Long>> candidates =
-                offline.tailMap(from, true).entrySet().iterator();
-        while (candidates.hasNext() && excessBytes > 0 && !changes.isFull()) {
-            Map.Entry<String, Long> candidate = candidates.next();
+        boolean hasFailed = false;
+        Map.Entry<String, Long> candidate = offline.ceilingEntry(from);
+        for (;
+                candidate != null && excessBytes > 0 && !changes.isFull();
+                candidate = offline.higherEntry(candidate.getKey())) {
             MqttSession session = Objects.requireNonNull(sessions.resident(candidate.getKey()));
             SessionQueue queue = Objects.requireNonNull(session.queue());
-            ParkedSession stored = mayPark(session, queue) ? snapshot(session, queue) : null;
-            if (stored != null && changes.park(session.clientId(), stored)) {
-                context.store().removeSession(changes.batch(), session.clientId(), queue.topic());
-                context.store().putDroppedCount(changes.batch(), session.clientId(), queue.droppedCount());
+            if (!mayPark(session, queue)) {
+                continue;
+            }
+            if (!parked.pages().isLoaded(session.clientId())) {
+                break;
+            }
+            Snapshot snapshot = snapshot(session, queue);
+            if (snapshot != null && changes.reserve(session.clientId(), snapshot.stored, snapshot.entriesBytes())) {
                 queue.setFrozen(true);
                 session.beginRequest();
-                chosen.add(session);
+                chosen.add(snapshot);
                 excessBytes -= candidate.getValue();
+            } else {
+                hasFailed = true;
             }
         }
-        from = candidates.hasNext() ? candidates.next().getKey() : "";
+        from = candidate == null ? "" : candidate.getKey();
         if (chosen.isEmpty()) {
-            onStored(!isFromStart);
-            return;
+            onStored(!hasFailed && excessBytes > 0 && (candidate != null || !isFromStart));
+        } else if (chosen.stream().allMatch(snapshot -> snapshot.entriesBytes() == 0)) {
+            store(changes, chosen, Collections.nCopies(chosen.size(), Optional.of(List.of())));
+        } else {
+            state.offload(
+                    reads -> readEntries(reads, chosen),
+                    Callback.of(
+                            entries -> store(changes, chosen, entries), failure -> store(changes, chosen, List.of())));
+        }
+    }
+
+    /** Runs on a reader thread. Leaves out the last sessions if the entries are larger than estimated. */
+    private static List<Optional<List<String>>> readEntries(LocalReads reads, List<Snapshot> chosen) {
+        List<Optional<List<String>>> all = new ArrayList<>();
+        long bytesLeft = chosen.stream().mapToLong(Snapshot::entriesBytes).sum();
+        for (int i = 0; i < chosen.size() && bytesLeft >= 0; i++) {
+            Optional<List<String>> entries = readEntries(reads, chosen.get(i));
+            bytesLeft -=
+                    entries.orElse(List.of()).stream().mapToLong(String::length).sum();
+            all.add(entries);
+        }
+        return all;
+    }
+
+    /** Returns nothing if the queue cannot be read. */
+    private static Optional<List<String>> readEntries(LocalReads reads, Snapshot snapshot) {
+        List<String> entries = new ArrayList<>();
+        try {
+            for (long offset = snapshot.begin; offset < snapshot.end; offset++) {
+                byte[] entry = reads.body(snapshot.queue, offset);
+                if (entry == null) {
+                    return Optional.empty();
+                }
+                entries.add(Base64.getEncoder().encodeToString(entry));
+            }
+            return Optional.of(entries);
+        } catch (RejectedException unreadable) {
+            return Optional.empty();
+        }
+    }
+
+    /** @param entries of the first chosen sessions; a session without them stays on the heap */
+    private void store(ParkedSessions.Changes changes, List<Snapshot> chosen, List<Optional<List<String>>> entries) {
+        List<MqttSession> written = new ArrayList<>();
+        for (int i = 0; i < entries.size(); i++) {
+            Snapshot snapshot = chosen.get(i);
+            String clientId = snapshot.session.clientId();
+            entries.get(i).ifPresent(queued -> {
+                changes.park(clientId, snapshot.stored.with(queued));
+                context.store().removeSession(changes.batch(), clientId, snapshot.queue);
+                context.store().putDroppedCount(changes.batch(), clientId, snapshot.droppedCount);
+                written.add(snapshot.session);
+            });
         }
         changes.store(isStored -> {
-            for (MqttSession session : chosen) {
-                session.endRequest();
-                Objects.requireNonNull(session.queue()).setFrozen(false);
-                if (isStored) {
-                    sessions.evict(session);
-                }
+            for (Snapshot snapshot : chosen) {
+                snapshot.session.endRequest();
+                Objects.requireNonNull(snapshot.session.queue()).setFrozen(false);
             }
-            onStored(isStored);
+            if (isStored) {
+                written.forEach(sessions::evict);
+            }
+            onStored(isStored && !written.isEmpty());
         });
     }
 
@@ -187,30 +281,23 @@ final class SessionParking {
         return true;
     }
 
-    /** Returns null if the queue cannot be read. */
-    private @Nullable ParkedSession snapshot(MqttSession session, SessionQueue queue) {
-        List<String> entries = new ArrayList<>();
+    /** Returns null if the shard has stopped or lacks the queue. */
+    private @Nullable Snapshot snapshot(MqttSession session, SessionQueue queue) {
         try {
             InFlightState flight = queue.progressFrom(state.beginOffset(queue.topic()));
-            for (long offset = flight.low(); offset < queue.endOffset(); offset++) {
-                byte[] entry = state.reads().body(queue.topic(), offset);
-                if (entry == null) {
-                    return null;
-                }
-                entries.add(Base64.getEncoder().encodeToString(entry));
-            }
             StoredSession row = session.row(session.expiryS());
-            return new ParkedSession(
-                    state.reads().endPosition(),
+            var stored = new ParkedSession(
+                    state.endPosition(),
                     context.pubSub().nowMs(),
                     session.expiresMs(),
-                    entries,
+                    List.of(),
                     flight.fromZero(),
                     new StoredSession(
                             row.expiryS(),
                             row.user(),
                             queue.successor(sessions.newQueue(), flight.low()),
                             row.subscriptions()));
+            return new Snapshot(session, stored, queue.topic(), flight.low(), queue.endOffset(), queue.droppedCount());
         } catch (RejectedException unreadable) {
             return null;
         }
@@ -219,13 +306,31 @@ final class SessionParking {
     /**
      * Resumes or ends the client's parked session, if it has one, and then completes the callback.
      *
+     * @param isAwaited false once the client has left, which ends any wait
      * @param isKept returns true to resume the session and false to end it; may throw to reject the request
      */
-    void unpark(String clientId, Predicate<ParkedSession> isKept, Callback<Boolean> callback) {
+    void unpark(
+            String clientId, BooleanSupplier isAwaited, Predicate<ParkedSession> isKept, Callback<Boolean> callback) {
+        Runnable retry = () -> {
+            if (isAwaited.getAsBoolean()) {
+                unpark(clientId, isAwaited, isKept, callback);
+            } else {
+                callback.onUnknown("the connection has ended");
+            }
+        };
+        if (parked.isBusy(clientId)) {
+            context.pubSub().later(WAIT_MS, retry);
+            return;
+        }
+        boolean isResident = sessions.resident(clientId) != null;
+        if (!isResident && !parked.isKnown(clientId)) {
+            parked.pages().load(clientId, isAwaited, retry);
+            return;
+        }
         ParkedSession stored;
         boolean resumes;
         try {
-            stored = sessions.resident(clientId) != null || parked.isBusy(clientId) ? null : parked.get(clientId);
+            stored = isResident ? null : parked.get(clientId);
             resumes = stored != null
                     && stored.heldExpiresMs(context.pubSub()) > context.pubSub().nowMs()
                     && isKept.test(stored);
@@ -233,9 +338,7 @@ final class SessionParking {
             callback.onRejected(rejection);
             return;
         }
-        if (parked.isBusy(clientId)) {
-            context.pubSub().later(WAIT_MS, () -> unpark(clientId, isKept, callback));
-        } else if (stored == null) {
+        if (stored == null) {
             callback.onSuccess(true);
         } else if (resumes) {
             resume(clientId, stored, callback);

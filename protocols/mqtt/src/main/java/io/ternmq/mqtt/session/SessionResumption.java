@@ -93,7 +93,7 @@ final class SessionResumption implements Callback<Boolean> {
         isRecentComplete = true;
         parked.pending().forEach(this::onRouted);
         long from = fromPosition;
-        long to = state.reads().endPosition();
+        long to = state.endPosition();
         fromPosition = to;
         state.offload(
                 reads -> {

@@ -23,6 +23,7 @@ import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Adds subscriptions to sessions, and removes them. Event loop only. */
 public final class SubscriptionService {
@@ -58,6 +59,25 @@ public final class SubscriptionService {
         awaitTail(sessions.tailers().catchingUp(), TAIL_WAITS_MAX, () -> subscribe(session, all, callback, WAITS_MAX));
     }
 
+    /** Loads the first pages of retained messages beforehand, so that those precede live ones in the session's queue. */
+    private void start(MqttSession session, List<SubscriptionRequest> all, Callback<List<String>> callback) {
+        Stream<String> pages = all.stream()
+                .filter(requested -> session.isPersistent()
+                        && requested.qos() > 0
+                        && requested.retainHandling() != SubscriptionRequest.RetainHandling.NEVER)
+                .flatMap(requested ->
+                        new RetainedMatches(sessions.retained(), requested.options(), topic -> true).pages());
+        SessionConnection asking = session.connection();
+        BooleanSupplier isAwaited = () -> session.connection() == asking && sessions.isActive(session);
+        sessions.retained().pages().loadAhead(pages, isAwaited, () -> {
+            if (isAwaited.getAsBoolean()) {
+                new Request(session, callback).start(all);
+            } else {
+                callback.onUnknown("the connection has ended");
+            }
+        });
+    }
+
     /**
      * Waits until routing has caught up with the log, so that a new subscription does not get messages that were
      * acknowledged before the SUBSCRIBE. The wait is limited, so such messages can still arrive if routing lags badly.
@@ -76,7 +96,7 @@ public final class SubscriptionService {
             callback.onUnknown("the session has ended");
         } else if (sessions.tailers().isReady()
                 && (waitsLeft == 0 || !pubSub.publisher().isLoading())) {
-            new Request(session, callback).start(all);
+            start(session, all, callback);
         } else if (waitsLeft == 0) {
             callback.onRejected(new RejectedException(
                     ErrorCode.BUSY, "this node has not opened all shards yet; try again in a moment"));
@@ -294,11 +314,15 @@ public final class SubscriptionService {
             if (queuedMatches.isEmpty() || !sessions.isActive(session)) {
                 joinGroups();
             } else {
-                pubSub.later(0, this::storeReferences);
+                pubSub.later(0, () -> queuedMatches.element().load(session.keepsConnection(), this::storeReferences));
             }
         }
 
         private void storeReferences() {
+            if (queuedMatches.element().needsPage()) {
+                onUnknown("the connection has ended");
+                return;
+            }
             AtomicBatch batch = pubSub.state().newBatch();
             Map<MqttDelivery, LongSupplier> nextReferences = new LinkedHashMap<>();
             addReferences(batch, nextReferences);
