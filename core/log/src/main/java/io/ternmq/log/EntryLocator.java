@@ -56,7 +56,7 @@ final class EntryLocator {
         while (before > lowest) {
             long from = Math.max(lowest, before - stepBytes);
             long inMemoryFrom = files.recent().begin();
-            if (scratch.prefersMemory() && inMemoryFrom < before) {
+            if (scratch.isForEventLoop() && inMemoryFrom < before) {
                 from = Math.max(from, inMemoryFrom);
             }
             long header = lastHeader(segment, from, before, scratch);
@@ -120,7 +120,7 @@ final class EntryLocator {
     }
 
     private int read(Segment segment, long position, int bytes, ReadScratch scratch) throws IOException {
-        return files.read(segment, scratch.cleared(bytes), position, scratch.prefersMemory());
+        return files.read(segment, scratch.cleared(bytes), position, scratch.isForEventLoop());
     }
 
     private static Found row(long position, EntryView entry) {

@@ -33,24 +33,27 @@ public final class ReadScratch implements AutoCloseable {
     private @Nullable ReadScratch nested;
     private ByteBuffer buffer = ByteBuffer.allocateDirect(INITIAL_BYTES);
 
-    private final boolean prefersMemory;
+    private final boolean isForEventLoop;
 
     public ReadScratch() {
         this(false);
     }
 
-    /** Returns the memory for reads that {@link LogReader#isInMemory} has allowed. */
+    /**
+     * Returns the memory for reads that {@link LogReader#isInMemory} has allowed. They never read a file, and throw a
+     * {@link io.ternmq.log.fault.NotInMemoryException} instead.
+     */
     public static ReadScratch forEventLoop() {
         return new ReadScratch(true);
     }
 
-    private ReadScratch(boolean prefersMemory) {
-        this.prefersMemory = prefersMemory;
+    private ReadScratch(boolean isForEventLoop) {
+        this.isForEventLoop = isForEventLoop;
         view.wrap(buffer);
     }
 
-    boolean prefersMemory() {
-        return prefersMemory;
+    boolean isForEventLoop() {
+        return isForEventLoop;
     }
 
     IndexEntries entries() {
@@ -83,7 +86,7 @@ public final class ReadScratch implements AutoCloseable {
     /** Returns the memory for a read that a sink starts while this one is in use. */
     ReadScratch nested() {
         if (nested == null) {
-            nested = new ReadScratch(prefersMemory);
+            nested = new ReadScratch(isForEventLoop);
         }
         return nested;
     }

@@ -109,7 +109,7 @@ final class SpanReader {
             return true;
         }
         try {
-            spanBytes = files.read(segment, scratch.cleared(bytes), begin, scratch.prefersMemory());
+            spanBytes = files.read(segment, scratch.cleared(bytes), begin, scratch.isForEventLoop());
             return true;
         } catch (IOException e) {
             problem = e;
@@ -210,7 +210,7 @@ final class SpanReader {
         try {
             int bytes = space.capacity();
             var stored = new MessageRecord().wrap(new UnsafeBuffer(space), 0, bytes);
-            boolean isValid = files.read(segment, space, position, scratch.prefersMemory()) == bytes
+            boolean isValid = files.read(segment, space, position, scratch.isForEventLoop()) == bytes
                     && stored.isBatch()
                     && stored.totalSize() == bytes
                     && stored.position() == position
@@ -370,7 +370,7 @@ final class SpanReader {
         }
         try {
             DeltaExpander deltas = scratch.deltas();
-            return deltas.loadBase((dst, at) -> files.read(segment, dst, at, scratch.prefersMemory()), segment.begin())
+            return deltas.loadBase((dst, at) -> files.read(segment, dst, at, scratch.isForEventLoop()), segment.begin())
                             && deltas.hasBase()
                     ? 0
                     : CORRUPT;

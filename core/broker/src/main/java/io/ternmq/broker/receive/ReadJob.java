@@ -14,6 +14,7 @@ import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
+import io.ternmq.log.fault.NotInMemoryException;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.filter.RecordFilter;
@@ -329,6 +330,8 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
         Completion next = this::failed;
         try {
             next = read(scratch, true);
+        } catch (NotInMemoryException outrun) {
+            next = this::readOnReaderThread;
         } finally {
             next.finish();
         }

@@ -8,6 +8,7 @@ import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.traffic.ConsumeLimiter;
 import io.ternmq.log.ReadScratch;
+import io.ternmq.log.fault.NotInMemoryException;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.filter.RecordFilter;
 import io.ternmq.protocol.limit.MemoryUse;
@@ -217,6 +218,8 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
         Completion next = () -> onPollFailed(poll);
         try {
             next = read(poll, loop.scratch(), true);
+        } catch (NotInMemoryException outrun) {
+            next = () -> readOnReaderThread(poll);
         } finally {
             next.finish();
         }

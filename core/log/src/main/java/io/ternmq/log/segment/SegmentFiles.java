@@ -1,6 +1,7 @@
 package io.ternmq.log.segment;
 
 import io.ternmq.log.append.EntryBuilder;
+import io.ternmq.log.fault.NotInMemoryException;
 import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;
@@ -63,13 +64,18 @@ public final class SegmentFiles implements AutoCloseable {
     /**
      * Reads from an acquired segment, like {@link StorageFile#read}.
      *
-     * @param prefersMemory whether to try the {@link #recent} bytes first
+     * @param isForEventLoop whether to read only the {@link #recent} bytes
+     * @throws NotInMemoryException if those lack the range
      */
-    public int read(Segment segment, ByteBuffer dst, long position, boolean prefersMemory) throws IOException {
+    public int read(Segment segment, ByteBuffer dst, long position, boolean isForEventLoop) throws IOException {
+        if (!isForEventLoop) {
+            return segment.file().read(dst, position - segment.begin());
+        }
         int bytes = dst.remaining();
-        return prefersMemory && recent.read(dst, position)
-                ? bytes
-                : segment.file().read(dst, position - segment.begin());
+        if (!recent.read(dst, position)) {
+            throw new NotInMemoryException(position);
+        }
+        return bytes;
     }
 
     public Segment[] all() {
