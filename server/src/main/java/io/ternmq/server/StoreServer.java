@@ -10,6 +10,7 @@ import io.ternmq.jdbc.JdbcEngine;
 import io.ternmq.jdbc.JdbcProvider;
 import io.ternmq.log.storage.OwnerOnly;
 import io.ternmq.node.admin.AdminCaller;
+import io.ternmq.node.admin.local.FileProblems;
 import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.server.diagnostics.NodeInspector;
 import io.ternmq.server.oidc.OidcProvider;
@@ -81,13 +82,15 @@ public final class StoreServer implements AutoCloseable {
         try {
             engine.limitReadAhead(Runtime.getRuntime().maxMemory() / HEAP_PER_READ_AHEAD);
             backend = new DatabaseBackend(engine, options);
-            // The machine of such a server stores no messages, so its disk does not matter.
+            // The machine of such a server stores no messages, so its disk does not matter, even if it hangs.
             var inspector = NodeInspector.ofServer(
                     live,
                     engine.clock()::millis,
                     () -> TimeUnit.MILLISECONDS.toNanos(engine.clock().millis()));
+            var ofFiles = new FileProblems(engine.clock()::millis);
+            ofFiles.watch(inspector::problems);
             engine.problems()
-                    .watch(() -> inspector.problems().stream()
+                    .watch(() -> ofFiles.get().stream()
                             .filter(problem -> ProblemKind.of(problem)
                                     .filter(kind -> kind.check().equals("disk"))
                                     .isEmpty())

@@ -22,6 +22,7 @@ import io.ternmq.node.account.DatabaseAccounts;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.AdminEntry;
 import io.ternmq.node.admin.AdminGuard;
+import io.ternmq.node.admin.AdminLane;
 import io.ternmq.node.admin.AdminThreads;
 import io.ternmq.node.admin.RecordDecoder;
 import io.ternmq.node.admin.history.History;
@@ -72,6 +73,10 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
     private final HttpMembers members;
     private final MemoryAccount memory;
     private final AdminThreads threads;
+
+    /** For health and metrics, because requests for the history take all other threads while its disk hangs. */
+    private final AdminThreads monitoringThreads;
+
     private final List<Limits> limits;
     private final ScheduledThreadPoolExecutor timer =
             new ScheduledThreadPoolExecutor(4, DaemonThreads.named("tern-store"));
@@ -115,6 +120,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
         History history = options.recordsHistory ? new History(clock, options.directory.resolve("history")) : null;
         this.memory = options.budget.openForNode(clock);
         this.threads = new AdminThreads("tern-admin", memory.limits());
+        this.monitoringThreads = new AdminThreads("tern-admin-monitoring", memory.limits());
         this.limits = List.of(memory.limits(), accounts.limits());
         var processMetrics = new ProcessMetrics(options.directory);
         this.services = new DatabaseCallerAdmin.Services(
@@ -218,7 +224,12 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
 
     @Override
     public <T> CompletableFuture<T> submit(AdminCaller caller, Function<ServerAdmin, T> request) {
-        return threads.submit(() -> request.apply(as(caller)));
+        return submit(AdminLane.GENERAL, caller, request);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> submit(AdminLane lane, AdminCaller caller, Function<ServerAdmin, T> request) {
+        return (lane == AdminLane.GENERAL ? threads : monitoringThreads).submit(() -> request.apply(as(caller)));
     }
 
     @Override
@@ -231,6 +242,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
         problems.unwatch(ownProblems);
         timer.shutdown();
         threads.close();
+        monitoringThreads.close();
         messaging.close();
         services.alerts().close();
         memory.close();

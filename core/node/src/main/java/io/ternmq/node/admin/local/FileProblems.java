@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The problems that only a look at a disk can find, such as low space or an expiring certificate. While the disk hangs,
  * they stay as they were last found, and the stall joins them. Thread-safe.
  */
-final class FileProblems implements Supplier<List<HealthProblem>> {
+public final class FileProblems implements Supplier<List<HealthProblem>> {
     /** The list that asks this one logs the changes. */
     private static final ProblemList.Listener SILENT = new ProblemList.Listener() {
         @Override
@@ -27,13 +27,13 @@ final class FileProblems implements Supplier<List<HealthProblem>> {
     private final StallWatch stall;
     private volatile @Nullable List<HealthProblem> lastFound;
 
-    FileProblems(EpochClock clock) {
+    public FileProblems(EpochClock clock) {
         this.sources = new ProblemList(clock::time, SILENT);
         this.query = new DiskQuery<>(this::find);
         this.stall = new StallWatch("", "a check of the node's files", query::running, clock);
     }
 
-    void watch(Supplier<List<HealthProblem>> source) {
+    public void watch(Supplier<List<HealthProblem>> source) {
         sources.watch(source);
     }
 
