@@ -22,7 +22,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.record.internal.BaseRecords;
 
 /** The requests that both bystanders and neighbours send. All are for the first partition of a topic. */
-final class Requests {
+public final class Requests {
     static final int PRODUCE_VERSION = 9;
     static final int FETCH_VERSION = 12;
 
@@ -75,7 +75,7 @@ final class Requests {
         return Resource.newBuilder().setName(name).build();
     }
 
-    static SendMessageRequest message(String topic, String body) {
+    public static SendMessageRequest message(String topic, String body) {
         return SendMessageRequest.newBuilder()
                 .addMessages(Message.newBuilder()
                         .setTopic(resource(topic))
@@ -87,7 +87,7 @@ final class Requests {
                 .build();
     }
 
-    static ReceiveMessageRequest receive(String group, String topic, int waitS) {
+    public static ReceiveMessageRequest receive(String group, String topic, int waitS) {
         return ReceiveMessageRequest.newBuilder()
                 .setGroup(resource(group))
                 .setMessageQueue(MessageQueue.newBuilder().setTopic(resource(topic)))

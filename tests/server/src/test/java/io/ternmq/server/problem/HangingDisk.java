@@ -24,7 +24,9 @@ final class HangingDisk {
                 if (strncmp(path, DATA, strlen(DATA)) != 0) return;
                 char thread[17] = "";
                 prctl(PR_GET_NAME, thread);
-                if (strstr(thread, "tern-io") || strstr(thread, "tern-mqtt") || strstr(thread, "vert.x")) {
+                if (strstr(thread, "tern-io") || strstr(thread, "tern-mqtt") || strstr(thread, "vert.x")
+                        || strstr(thread, "tern-peer-io") || strstr(thread, "grpc-default-wo")
+                        || strstr(thread, "grpc-nio-")) {
                     int out = syscall(SYS_openat, AT_FDCWD, CONTROL "/loops", O_WRONLY | O_APPEND);
                     dprintf(out, "%s: %s %s\\n", thread, call, path + strlen(DATA));
                     close(out);

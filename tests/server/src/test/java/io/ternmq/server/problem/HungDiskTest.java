@@ -8,7 +8,6 @@ import io.ternmq.Message;
 import io.ternmq.TernMQ;
 import io.ternmq.server.ChildJvm;
 import io.ternmq.server.HttpApi;
-import io.ternmq.server.MqttPackets;
 import io.ternmq.server.PatientClient;
 import io.ternmq.server.Programs;
 import io.ternmq.server.ServerFixture;
@@ -25,16 +24,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.concurrent.SystemEpochClock;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -60,8 +52,7 @@ class HungDiskTest {
     private static Process server;
     private static HttpApi http;
     private static TernMQ mq;
-    private static String kafka;
-    private static int mqttPort;
+    private static PacedClients everyProtocol;
 
     /** Writes its ports, moves its clock ahead by a second for each byte of its input, and ends with that input. */
     static final class Server {
@@ -70,12 +61,10 @@ class HungDiskTest {
         public static void main(String[] args) throws IOException {
             var aheadMs = new AtomicLong();
             TernServer started = ServerFixture.start(
-                            Path.of(args[0]),
-                            () -> SystemEpochClock.INSTANCE.time() + aheadMs.get(),
-                            "grpc.enabled=false")
+                            Path.of(args[0]), () -> SystemEpochClock.INSTANCE.time() + aheadMs.get())
                     .server();
             System.out.println(started.brokerPort() + " " + started.httpPorts().get(0) + " " + started.kafkaPort() + " "
-                    + started.mqttPorts().get(0));
+                    + started.mqttPorts().get(0) + " " + started.grpcPort());
             while (System.in.read() >= 0) {
                 aheadMs.addAndGet(1_000);
             }
@@ -98,8 +87,8 @@ class HungDiskTest {
         String[] ports = line.split(" ", -1);
         mq = PatientClient.open("tern://127.0.0.1:" + ports[0]);
         http = new HttpApi(Integer.parseInt(ports[1]), "");
-        kafka = "127.0.0.1:" + ports[2];
-        mqttPort = Integer.parseInt(ports[3]);
+        everyProtocol = new PacedClients(
+                mq, http, Integer.parseInt(ports[2]), Integer.parseInt(ports[3]), Integer.parseInt(ports[4]));
 
         for (int i = 0; i < Calls.values().length * CLIENT_COUNT; i++) {
             http.text("POST", "topics/old/messages", "{\"body\": \"old\"}");
@@ -129,33 +118,7 @@ class HungDiskTest {
 
     @Test
     void pacedClientsOfEachProtocolSendAndReceive() throws Exception {
-        Map<String, Object> settings = Map.of("bootstrap.servers", kafka);
-        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
-                var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
-                var device = new MqttPackets(mqttPort, (int) PATIENCE.toMillis())) {
-            device.send(MqttPackets.packet(0x10, "MQTT", 4, 0, 0, 0, "device"));
-            assertThat(device.answer().type()).isEqualTo(0x20);
-            device.send(MqttPackets.packet(0x82, 0, 1, "sensors/#", 0));
-            assertThat(device.answer().type()).isEqualTo(0x90);
-            var partition = new TopicPartition("events", 0);
-            consumer.assign(List.of(partition));
-            consumer.seek(partition, 0);
-
-            for (int i = 1; i <= 5; i++) {
-                mq.send(Message.to("orders").body("by remoting"));
-                http.text("POST", "topics/orders/messages", "{\"body\": \"by HTTP\"}");
-                assertThat(http.text("POST", "groups/billing/take?topic=orders&wait=30s", ""))
-                        .contains("by ");
-
-                producer.send(new ProducerRecord<>("events", 0, null, "by Kafka"))
-                        .get();
-                assertThat(consumer.poll(PATIENCE)).hasSize(1);
-
-                device.send(MqttPackets.packet(0x32, "sensors/1", 0, i, "by MQTT"));
-                assertThat(List.of(device.answer().type(), device.answer().type()))
-                        .containsExactlyInAnyOrder(0x30, 0x40);
-            }
-        }
+        everyProtocol.sendAndReceive("paced");
     }
 
     @ParameterizedTest
