@@ -148,7 +148,8 @@
     <!-- What only newer JDKs know; filled by the profile newer-jdk. -->
     <jvm.newer></jvm.newer>
     <lint.newer></lint.newer>
-    <!-- A regular expression for the paths that Error Prone skips; filled by .ci/lint. -->
+    <!-- Error Prone's options for main code, and a regular expression for the paths that it skips; filled by .ci/lint. -->
+    <lint.checks></lint.checks>
     <lint.excluded>none</lint.excluded>
     <!-- Fuzz targets replay their inputs as plain tests; the profile fuzz lets Jazzer look for new ones. -->
     <fuzz.hooks>false</fuzz.hooks>
@@ -715,7 +716,7 @@
                 <arg>-Xdoclint:html,syntax,reference</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>-XDshould-stop.ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.ternmq -XepOpt:NullAway:CheckOptionalEmptiness=true -Xep:MissingSummary:OFF -XepExcludedPaths:${lint.excluded}</arg>
+                <arg>-Xplugin:ErrorProne ${lint.checks} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.ternmq -XepOpt:NullAway:CheckOptionalEmptiness=true -Xep:MissingSummary:OFF -XepExcludedPaths:${lint.excluded}</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

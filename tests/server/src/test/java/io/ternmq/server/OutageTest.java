@@ -20,10 +20,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What consumers depend on is down for a minute by the server's clock, and each message fails. The server has the heap of its start script. */
+@Tag("soak")
 class OutageTest {
     private static final int BACKLOG = 20_000;
     private static final int TOPICS = 5;

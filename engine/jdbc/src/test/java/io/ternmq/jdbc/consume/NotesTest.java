@@ -29,6 +29,7 @@ class NotesTest {
     private static final Dialect OLD = new PostgresDialect(PREFIX, 1);
 
     private static final int PARTS = 8;
+    private static final long[] EPOCHS = new long[PARTS + 1];
 
     @AutoClose
     private static Connection connection;
@@ -48,8 +49,9 @@ class NotesTest {
             holder.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
             statement.execute("SELECT 1 FROM notes_claim");
             for (int part = 1; part <= PARTS; part++) {
-                assertThat(new ClaimRows(NEW).claim(connection, 1, part, 0, "one"))
-                        .isNotNull();
+                EPOCHS[part] = Objects.requireNonNull(new ClaimRows(NEW).claim(connection, 1, part, 0, "one"))
+                        .checkpoint()
+                        .epoch();
             }
             statement("INSERT INTO notes_process VALUES ('one', 0, '')");
 
@@ -69,7 +71,7 @@ class NotesTest {
     /** What a process does while it consumes. */
     private static void round(long done) throws SQLException {
         List<ClaimCheckpoint> notes = IntStream.rangeClosed(1, PARTS)
-                .mapToObj(part -> new ClaimCheckpoint(1, part, 1, done, done + 256, ""))
+                .mapToObj(part -> new ClaimCheckpoint(1, part, EPOCHS[part], done, done + 256, ""))
                 .toList();
         assertThat(NEW.checkpoint(connection, notes)).hasSize(PARTS).containsOnly(true);
         assertThat(NEW.heartbeat(connection, "one", 20_000)).isTrue();
@@ -114,12 +116,9 @@ class NotesTest {
     @Test
     void processesOfBothVersionsGoOnWhereTheOtherWas() throws SQLException {
         int group = 2;
-        assertThat(NEW.checkpoint(
-                        connection,
-                        List.of(note(
-                                group, claim(NEW, group, "new").checkpoint().epoch(), 10))))
-                .containsExactly(true);
-        new ClaimRows(NEW).release(connection, group, 1, 1);
+        long epoch = claim(NEW, group, "new").checkpoint().epoch();
+        assertThat(NEW.checkpoint(connection, List.of(note(group, epoch, 10)))).containsExactly(true);
+        new ClaimRows(NEW).release(connection, group, 1, epoch);
 
         ClaimRows.Claimed old = claim(OLD, group, "old");
         assertThat(old.checkpoint().committed()).isEqualTo(10);
