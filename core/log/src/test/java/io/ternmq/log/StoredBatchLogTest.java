@@ -19,6 +19,7 @@ import java.util.stream.LongStream;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -37,6 +38,7 @@ class StoredBatchLogTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("slow")
     void everyReadMatchesTheModelOnBothReplicas(long seed) throws IOException {
         new StoredBatchSimulation(seed).run();
     }

@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TimerTest {
@@ -121,6 +122,7 @@ class TimerTest {
     }
 
     @Test
+    @Tag("slow")
     void manyTimersOfOneSecondComeInOrder() {
         Random random = new Random(5);
         int count = 70_000; // more than are put in order at a time

@@ -59,6 +59,7 @@ class TopicRetentionTest {
     }
 
     @Test
+    @Tag("slow")
     void keepsWhatTheModelRequiresThroughFaultsAndStaysWithinTheDiskBound() throws IOException {
         assertThat(simulate(LongStream.of(0, 1, 2, 3, 98_875_999)))
                 .as("moved, deleted, copied whole")

@@ -10,6 +10,7 @@ import io.ternmq.protocol.message.HostAddress;
 import java.util.List;
 import java.util.Random;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -135,6 +136,7 @@ class OwnersTest {
     }
 
     @Test
+    @Tag("slow")
     void countlessSmallPartiesCannotOverdrawTheBudget() {
         MemoryAccount memory = new MemoryBudget(10_000_000).open(() -> 0);
         for (int i = 0; i < 100_000; i++) {
