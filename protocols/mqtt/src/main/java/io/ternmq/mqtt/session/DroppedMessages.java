@@ -74,7 +74,7 @@ final class DroppedMessages {
         this.discards = discards;
     }
 
-    /** Returns how many of the messages count as lost, which those do not that somebody has asked to discard. */
+    /** Returns how many of the messages count as lost. Messages that were discarded on request do not. */
     long report(String clientId, long dropped, Cause cause) {
         if (dropped <= 0) {
             return 0;
