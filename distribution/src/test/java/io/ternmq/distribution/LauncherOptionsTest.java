@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +72,16 @@ class LauncherOptionsTest {
                 .isEqualTo("true");
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, 24g, G1", "1, 24g, Serial", "2, 1g, Serial"})
+    void aNodeUsesG1FromTwoCoresOn(int cores, String memory, String collector) throws IOException {
+        String machine = "-XX:ActiveProcessorCount=" + cores + " -XX:MaxRAM=" + memory;
+        String flags = launch("server --cluster 127.0.0.1:10911", null, machine).succeeds();
+
+        assertThat(flag(flags, "Use" + collector + "GC")).isEqualTo("true");
+        assertThat(Long.parseLong(flag(flags, "MaxNewSize")) >> 20).isEqualTo(32);
+    }
+
     @Test
     void theUsersOptionsReachOnlyOneJvm() throws IOException {
         assertThat(launch("server", "JAVA_TOOL_OPTIONS=-XX:+UseG1GC", "").succeeds())
@@ -96,7 +107,9 @@ class LauncherOptionsTest {
         variables.merge("TERN_JAVA_OPTS", " " + options + " -XX:+PrintFlagsFinal -version", String::concat);
         String bash = System.getenv().getOrDefault("TERN_BASH", "bash");
         Path tern = Packages.ROOT.resolve("server/target/dist/bin/tern");
-        return Program.start(directory, variables, List.of(bash, tern.toString(), command));
+        List<String> words = new ArrayList<>(List.of(bash, tern.toString()));
+        words.addAll(List.of(command.split(" ")));
+        return Program.start(directory, variables, words);
     }
 
     private static String flag(String flags, String name) {

@@ -95,7 +95,7 @@ public final class ClusterNode implements AutoCloseable {
             ClusterSettings settings, ShardHost host, BooleanSupplier stopped, EpochClock clock, NanoClock nanoClock)
             throws IOException {
         this.settings = settings;
-        this.ratis = new RatisNode(this::builder);
+        this.ratis = new RatisNode(this::builder, nanoClock);
         this.state = new NodeState(settings.shard().layout(), host::layout);
         var membership = new LocalMembership(settings.directory(), settings.own());
         NodeStartup.deleteLeftovers(settings, membership.find());

@@ -24,7 +24,7 @@ public final class JvmErgonomics {
     private static final long DEFAULT_HEAP_MIB_MAX = 1024;
     private static final long DIRECT_MIB_MIN = 96;
 
-    /** Also in {@code bin/tern}, which does not run this class with fewer cores. */
+    /** Also in {@code bin/tern}, which does not run this class for a single server with fewer cores. */
     private static final long LARGE_CORES_MIN = 4;
 
     private static final long LARGE_HEAP_MIB_MIN = 768;
@@ -62,7 +62,7 @@ public final class JvmErgonomics {
                 userFlags(System.getenv()),
                 Runtime.getRuntime().availableProcessors(),
                 ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getTotalMemorySize());
-        System.out.println(String.join(" ", ergonomics.options(!arguments[0].equals("command"))));
+        System.out.println(String.join(" ", ergonomics.options(arguments[0])));
     }
 
     private static JvmFlags userFlags(Map<String, String> variables) throws IOException {
@@ -76,11 +76,14 @@ public final class JvmErgonomics {
                 variables.getOrDefault("TERN_OPTS_AFTER", "")));
     }
 
-    private List<String> options(boolean isServer) {
+    private List<String> options(String role) {
+        boolean isServer = !role.equals("command");
         // Half of the spare memory is for G1's own tables, and half for more direct memory.
-        boolean isLarge =
-                isServer && cores >= LARGE_CORES_MIN && heapMib >= LARGE_HEAP_MIB_MIN && spareMib >= heapMib / 4;
-        List<String> options = new ArrayList<>(collector(isLarge));
+        boolean hasMemory = isServer && heapMib >= LARGE_HEAP_MIB_MIN && spareMib >= heapMib / 4;
+        boolean isLarge = hasMemory && cores >= LARGE_CORES_MIN;
+        // Ratis keeps recent entries on the heap for so long that the serial collector needs regular full collections.
+        boolean isNodeWithRoom = hasMemory && role.equals("node") && cores > 1;
+        List<String> options = new ArrayList<>(collector(isLarge || isNodeWithRoom));
         boolean isSerial = options.isEmpty();
         if (isLarge && !isSerial) {
             options.addAll(youngGeneration());
@@ -97,11 +100,11 @@ public final class JvmErgonomics {
         return options;
     }
 
-    private List<String> collector(boolean isLarge) {
+    private List<String> collector(boolean prefersG1) {
         if (OTHER_COLLECTORS.stream().anyMatch(user::isOn)) {
             return List.of("-XX:-UseSerialGC");
         }
-        return isLarge && !user.isOn("UseSerialGC") && !user.isSet("UseG1GC")
+        return prefersG1 && !user.isOn("UseSerialGC") && !user.isSet("UseG1GC")
                 ? List.of("-XX:-UseSerialGC", "-XX:+UseG1GC")
                 : List.of();
     }

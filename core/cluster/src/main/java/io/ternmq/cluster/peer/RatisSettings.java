@@ -144,7 +144,7 @@ public final class RatisSettings {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, SNAPSHOT_EVERY_BATCHES);
         RaftServerConfigKeys.Snapshot.setCreationGap(properties, 1);
-        // kept short, because the retry cache holds batches in memory
-        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.valueOf(2_000, MS));
+        // A batch is never proposed twice. Cached replies would only hold memory and lengthen garbage collections.
+        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.valueOf(10, MS));
     }
 }

@@ -1,7 +1,9 @@
 package io.ternmq.cluster.raft;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.agrona.concurrent.NanoClock;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -13,12 +15,18 @@ import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
-/** Ratis' thread that sends entries to one follower. It also asks for the follower's version. */
+/**
+ * Ratis' thread that sends entries to one follower, as {@link AppendPacing} allows. It also asks for the follower's
+ * version.
+ */
 final class FollowerAppender extends GrpcLogAppender {
     private static final long NOTHING_TO_SEND_PAUSE_MS = 10;
 
     private final AwaitForSignal work = new KeptSignal("appender");
     private final Supplier<CompletableFuture<Boolean>> probe;
+    private final AppendPacing pacing;
+    private final ConfirmationOrder confirmations;
+    private final AtomicLong seenMatchIndex = new AtomicLong(-1);
     private boolean hadNothingToSend;
 
     /** The follower's last response before the current stream; null once its version was asked on this stream. */
@@ -31,9 +39,13 @@ final class FollowerAppender extends GrpcLogAppender {
             RaftServer.Division server,
             LeaderState leader,
             FollowerInfo follower,
-            Supplier<CompletableFuture<Boolean>> probe) {
+            Supplier<CompletableFuture<Boolean>> probe,
+            ConfirmationOrder confirmations,
+            NanoClock clock) {
         super(server, leader, follower);
         this.probe = probe;
+        this.confirmations = confirmations;
+        this.pacing = new AppendPacing(clock);
     }
 
     /**
@@ -70,16 +82,31 @@ final class FollowerAppender extends GrpcLogAppender {
      */
     @Override
     public void notifyLogAppender() {
+        long matchIndex = getFollower().getMatchIndex();
+        if (matchIndex > seenMatchIndex.getAndAccumulate(matchIndex, Math::max)) {
+            int voters = getServer().getRaftConf().getCurrentPeers().size();
+            pacing.onConfirmation(confirmations.isInQuorum(matchIndex, voters));
+        }
         if (!getRaftLog().isOpened() || shouldSendAppendEntries()) {
             work.signal();
         }
     }
 
-    /** While it has no stream to the follower, Ratis would busy-loop until the next entry or heartbeat opens one. */
+    @Override
+    public boolean hasAppendEntries() {
+        return !pacing.isDeferred() && super.hasAppendEntries();
+    }
+
     @Override
     public long getWaitTimeMs() {
+        long intervalMs = pacing.remainingMs();
         long waitMs = super.getWaitTimeMs();
-        return hadNothingToSend && waitMs <= 0 ? Math.min(NOTHING_TO_SEND_PAUSE_MS, getHeartbeatWaitTimeMs()) : waitMs;
+        if (hadNothingToSend && waitMs <= 0) {
+            // While it has no stream, Ratis would busy-loop until the next entry or heartbeat opens one.
+            waitMs = Math.min(NOTHING_TO_SEND_PAUSE_MS, getHeartbeatWaitTimeMs());
+        }
+        // A deferred entry sends no signal, so the thread looks for one at the end of the interval.
+        return intervalMs > 0 ? Math.min(intervalMs, waitMs) : waitMs;
     }
 
     @Override
@@ -90,9 +117,21 @@ final class FollowerAppender extends GrpcLogAppender {
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {
+        askVersion();
+        if (!heartbeat && pacing.isDeferred() && !shouldSendAppendEntries()) {
+            hadNothingToSend = false;
+            return null;
+        }
+        long logEnd = getRaftLog().getNextIndex();
         AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
         hadNothingToSend = request == null;
-        askVersion();
-        return request;
+        if (request == null || request.getEntriesCount() == 0) {
+            return request;
+        }
+        long lastIndex = request.getEntries(request.getEntriesCount() - 1).getIndex();
+        long commitIndex = pacing.onRequest(request.getLeaderCommit(), lastIndex >= logEnd - 1);
+        return commitIndex == request.getLeaderCommit()
+                ? request
+                : request.toBuilder().setLeaderCommit(commitIndex).build();
     }
 }

@@ -5,6 +5,7 @@ import io.ternmq.cluster.legacy.FollowerVersions;
 import io.ternmq.cluster.peer.PeerRpc;
 import java.io.IOException;
 import java.util.function.Consumer;
+import org.agrona.concurrent.NanoClock;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -31,7 +32,11 @@ public final class RaftTransport {
 
     private final FollowerVersions versions = new FollowerVersions();
 
-    RaftTransport() {}
+    private final NanoClock clock;
+
+    RaftTransport(NanoClock clock) {
+        this.clock = clock;
+    }
 
     /**
      * Makes the server that is built with these properties and parameters use this transport. Call after all other
@@ -72,6 +77,7 @@ public final class RaftTransport {
     }
 
     private final class Factory implements ServerFactory {
+        private final ConfirmationOrder confirmations = new ConfirmationOrder();
         private final GrpcFactory grpc;
         private final @Nullable NodeIdentity identity;
         private final Consumer<IOException> onFailure;
@@ -102,7 +108,12 @@ public final class RaftTransport {
                     GuardedRpc.of(member.getRaftServer()).guard().rollbacks(member);
             boolean unused = follower.updateCommitIndex(rollbacks.storedIndex(follower.getId()));
             return new FollowerAppender(
-                    member, leader, follower, () -> versions.probe(member.getId(), follower.getPeer(), identity));
+                    member,
+                    leader,
+                    follower,
+                    () -> versions.probe(member.getId(), follower.getPeer(), identity),
+                    confirmations,
+                    clock);
         }
     }
 }

@@ -14,10 +14,12 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
+import org.agrona.concurrent.NanoClock;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
@@ -54,12 +56,13 @@ public final class RatisNode {
     }
 
     private final ClientId clientId = ClientId.randomId();
-    private final RaftTransport transport = new RaftTransport();
+    private final RaftTransport transport;
     private final Servers servers;
     private volatile @Nullable RaftServer server;
     private volatile @Nullable RaftGroupId groupId;
 
-    public RatisNode(Servers servers) {
+    public RatisNode(Servers servers, NanoClock clock) {
+        this.transport = new RaftTransport(clock);
         this.servers = servers;
     }
 
@@ -291,7 +294,10 @@ public final class RatisNode {
             return;
         }
         try {
-            var unused = current.submitClientRequestAsync(RaftClientRequest.newBuilder()
+            // The server would pass the request to a thread of the member, and wait for that thread.
+            RaftClientAsynchronousProtocol target =
+                    current.getDivision(group) instanceof RaftClientAsynchronousProtocol member ? member : current;
+            var unused = target.submitClientRequestAsync(RaftClientRequest.newBuilder()
                             .setClientId(clientId)
                             .setServerId(current.getId())
                             .setGroupId(group)
@@ -305,7 +311,9 @@ public final class RatisNode {
                             onFailure.run();
                         }
                     });
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("A batch was not proposed", e);
+            stepDown();
             onFailure.run();
         }
     }

@@ -96,8 +96,13 @@ class FollowerAppenderTest {
         Object state = ((AtomicReference<?>) field(role, "leaderState")).get();
         var running = (FollowerAppender)
                 ((Iterable<?>) field(state, "senders")).iterator().next();
-        var withoutStream =
-                new FollowerAppender(leader, running.getLeaderState(), running.getFollower(), CompletableFuture::new);
+        var withoutStream = new FollowerAppender(
+                leader,
+                running.getLeaderState(),
+                running.getFollower(),
+                CompletableFuture::new,
+                new ConfirmationOrder(),
+                System::nanoTime);
 
         await().atMost(Duration.ofSeconds(20))
                 .until(() ->

@@ -22,7 +22,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.agrona.concurrent.NanoClock;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -53,6 +55,8 @@ final class RaftTestGroup implements AutoCloseable {
     private final List<IOException> failures = new CopyOnWriteArrayList<>();
     private final Map<Integer, String> olderLevels = new HashMap<>();
     private volatile CompletableFuture<Void> disks = CompletableFuture.completedFuture(null);
+
+    private volatile NanoClock clock = System::nanoTime;
 
     RaftTestGroup(Path directory, int count, long electionTimeoutMs) {
         this(directory, Collections.nCopies(count, LOOPBACK), electionTimeoutMs);
@@ -89,7 +93,7 @@ final class RaftTestGroup implements AutoCloseable {
     RatisNode add() {
         int number = nodes.size();
         applied.add(new CopyOnWriteArrayList<>());
-        nodes.add(new RatisNode(id -> builder(number)));
+        nodes.add(new RatisNode(id -> builder(number), () -> clock.nanoTime()));
         return node(number);
     }
 
@@ -143,6 +147,13 @@ final class RaftTestGroup implements AutoCloseable {
         electionTimeoutMs = newElectionTimeoutMs;
         node(number).close();
         serve(number);
+    }
+
+    /** Stops the clock by which the leader paces its requests, and returns its time in nanoseconds. */
+    AtomicLong stopClock() {
+        var nanos = new AtomicLong(System.nanoTime());
+        clock = nanos::get;
+        return nanos;
     }
 
     /** No Raft log is flushed until the result is completed. */

@@ -149,18 +149,20 @@ class RatisNodeTest {
     }
 
     private RatisNode singleNode() {
-        return new RatisNode(id -> {
-            RaftProperties properties =
-                    RatisSettings.server(directory, address.peerAddress(), SILENT_MS, Long.MAX_VALUE, 1);
-            var parameters = new Parameters();
-            PeerRpc.register(Map.of(), parameters);
-            new RaftTransport().register(properties, parameters, null, failure -> {});
-            return RaftServer.newBuilder()
-                    .setServerId(id)
-                    .setProperties(properties)
-                    .setParameters(parameters)
-                    .setStateMachine(new VoteRecorder());
-        });
+        return new RatisNode(
+                id -> {
+                    RaftProperties properties =
+                            RatisSettings.server(directory, address.peerAddress(), SILENT_MS, Long.MAX_VALUE, 1);
+                    var parameters = new Parameters();
+                    PeerRpc.register(Map.of(), parameters);
+                    new RaftTransport(System::nanoTime).register(properties, parameters, null, failure -> {});
+                    return RaftServer.newBuilder()
+                            .setServerId(id)
+                            .setProperties(properties)
+                            .setParameters(parameters)
+                            .setStateMachine(new VoteRecorder());
+                },
+                System::nanoTime);
     }
 
     private final class VoteRecorder extends BaseStateMachine {

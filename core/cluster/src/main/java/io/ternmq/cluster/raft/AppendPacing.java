@@ -1,0 +1,64 @@
+package io.ternmq.cluster.raft;
+
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Batches the work of one follower that no commit waits for. Each request wakes several threads on both nodes, however
+ * small it is.
+ *
+ * <ul>
+ *   <li>A follower that the last quorum did not include gets at most one request in each interval. If a member of that
+ *       quorum stalls, a commit therefore waits for up to one interval, and this follower then takes its place.
+ *   <li>The commit index in requests advances once in each interval, so that the follower applies entries together.
+ * </ul>
+ *
+ * <p>Any thread may call {@link #onConfirmation} and {@link #isDeferred}; the other methods belong to the appender's thread.
+ */
+final class AppendPacing {
+    static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private final NanoClock clock;
+
+    private volatile boolean isOutsideQuorum;
+    private volatile long intervalEndNanos;
+
+    private long announcedCommitIndex = -1;
+    private long nextAnnouncementNanos;
+
+    AppendPacing(NanoClock clock) {
+        this.clock = clock;
+        this.intervalEndNanos = clock.nanoTime();
+        this.nextAnnouncementNanos = intervalEndNanos;
+    }
+
+    void onConfirmation(boolean isInQuorum) {
+        isOutsideQuorum = !isInQuorum;
+    }
+
+    /** Returns whether new entries wait for the end of the interval. */
+    boolean isDeferred() {
+        return isOutsideQuorum && intervalEndNanos - clock.nanoTime() > 0;
+    }
+
+    /** Returns the rest of the interval, rounded up; 0 if it has ended. */
+    long remainingMs() {
+        long nanos = intervalEndNanos - clock.nanoTime();
+        return nanos > 0 ? TimeUnit.NANOSECONDS.toMillis(nanos - 1) + 1 : 0;
+    }
+
+    /**
+     * Records a request with entries, and returns the commit index that it announces.
+     *
+     * @param reachesEnd whether it has the log's last entry; a follower that is catching up never waits
+     */
+    long onRequest(long commitIndex, boolean reachesEnd) {
+        long nowNanos = clock.nanoTime();
+        intervalEndNanos = reachesEnd ? nowNanos + INTERVAL_NANOS : nowNanos;
+        if (!reachesEnd || nowNanos - nextAnnouncementNanos >= 0) {
+            announcedCommitIndex = commitIndex;
+            nextAnnouncementNanos = nowNanos + INTERVAL_NANOS;
+        }
+        return announcedCommitIndex;
+    }
+}
