@@ -20,6 +20,8 @@ import io.ternmq.bench.compare.MqttBench;
 import io.ternmq.bench.compare.NodeBench;
 import io.ternmq.bench.compare.OrderedBench;
 import io.ternmq.bench.compare.OutboxBench;
+import io.ternmq.bench.compare.PerformanceBench;
+import io.ternmq.bench.compare.RegressionBench;
 import io.ternmq.bench.compare.RestartBench;
 import io.ternmq.bench.compare.TimersBench;
 import io.ternmq.bench.compare.TransactionsBench;
@@ -53,7 +55,7 @@ import java.util.List;
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, transactions, transactions-load, compaction, ageing, ordered, ordered-load, keys, keys-load, mqtt, isolation, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, outbox, outbox-backlog, cost, queues, restart, footprint, test-server, backup, many-queues, timers, timer-load";
+            "performance, regression, compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, transactions, transactions-load, compaction, ageing, ordered, ordered-load, keys, keys-load, mqtt, isolation, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, outbox, outbox-backlog, cost, queues, restart, footprint, test-server, backup, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 
@@ -82,6 +84,8 @@ public final class BenchMain {
 
     private static int run(String tool, Options options) throws Exception {
         return switch (tool) {
+            case "performance" -> new PerformanceBench(options, System.out).run();
+            case "regression" -> new RegressionBench(options, System.out).run();
             case "compare" -> new ComparisonBench(options, System.out).run();
             case "cluster" -> new ClusterBench(options, System.out).run();
             case "growth" -> new GrowthBench(options, System.out).run();

@@ -1,5 +1,5 @@
 /**
- * The benchmarks behind {@code docs/reference/PERFORMANCE.md}. {@code bench/compare} runs the whole comparison;
+ * The benchmarks behind {@code docs/reference/PERFORMANCE.md}. {@code bench/run performance} prints its tables;
  * {@link io.ternmq.bench.BenchMain} lists the individual tools.
  */
 @NullMarked

@@ -135,7 +135,7 @@ public final class ComparisonBench {
     private void record(Workload workload, Contender contender, Measurement measurement) throws InterruptedException {
         try {
             JsonLine line = measurement.run();
-            results.add(workload, contender.name(), line);
+            results.add(workload.label(), contender.name(), line);
             out.println("  " + contender.name() + " " + workload.label() + " " + line);
         } catch (IOException failure) {
             failed(contender.name() + " " + workload.label(), failure);

@@ -29,7 +29,7 @@ final class ComparisonTable {
     }
 
     private String row(TableMetric tableMetric, double ternMq, double rocketMq) {
-        double ceiling = results.median(tableMetric.workload().ceiling(), "null", tableMetric.key());
+        double ceiling = results.median(tableMetric.workload().ceiling().label(), "null", tableMetric.key());
         return "| "
                 + String.join(
                         " | ",
@@ -44,7 +44,7 @@ final class ComparisonTable {
     }
 
     private double of(TableMetric tableMetric, String contender) {
-        return results.median(tableMetric.workload(), contender, tableMetric.key());
+        return results.median(tableMetric.workload().label(), contender, tableMetric.key());
     }
 
     private static String met(Target target, double ternMq, double rocketMq, double ceiling) {

@@ -58,18 +58,18 @@ record Kafka(Path libraryDirectory, Path workDirectory, String brokerHeap) imple
     ServerProcesses start(List<Path> data, List<String> settings) throws IOException, InterruptedException {
         Path configuration = Directories.recreate(workDirectory.resolve("kafka-conf"));
         String clusterId = newId();
-        ServerProcesses server = new ServerProcesses(workDirectory.resolve("logs"));
         for (int node = 1; node <= data.size(); node++) {
             int port = ports(data.size()).get(node - 1);
             List<String> lines = new ArrayList<>(properties(node, port, data.size(), data.get(node - 1)));
             lines.addAll(settings);
             Path properties = Files.write(configuration.resolve(node + ".properties"), lines);
             format(clusterId, properties);
-            server.start(
-                    "kafka-" + node,
-                    command(brokerHeap, "kafka.Kafka", List.of(properties.toString())),
-                    Map.of(),
-                    port);
+        }
+        ServerProcesses server = new ServerProcesses(workDirectory.resolve("logs")); // its start excludes formatting
+        for (int node = 1; node <= data.size(); node++) {
+            List<String> properties = List.of(configuration.resolve(node + ".properties").toString());
+            int port = ports(data.size()).get(node - 1);
+            server.start("kafka-" + node, command(brokerHeap, "kafka.Kafka", properties), Map.of(), port);
         }
         return server;
     }

@@ -10,7 +10,7 @@ import java.util.List;
 /**
  * Runs {@link io.ternmq.bench.throughput.KeysLoad} against a new server.
  * <pre>
- *   --tern DIR   --work DIR   --count 1000000   --keys 1000   --rounds 3   --parts wait,rate
+ *   --tern DIR   --work DIR   --count 1000000   --keys 1000   --rounds 3   --parts wait,rate,slow
  * </pre>
  */
 public final class KeysBench {
@@ -31,7 +31,7 @@ public final class KeysBench {
                 "--rounds",
                 options.text("rounds", "3"),
                 "--parts",
-                options.text("parts", "wait,rate"));
+                options.text("parts", "wait,rate,slow"));
         options.rejectUnknown();
     }
 

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.DoubleStream;
 
 /** Collects results and appends each to a file immediately. Not thread-safe. */
 final class Results {
@@ -15,16 +16,16 @@ final class Results {
     private final Path file;
 
     /** One run of a workload against a contender. */
-    private record Result(Workload workload, String contender, JsonLine line) {}
+    private record Result(String workload, String contender, JsonLine line) {}
 
     /** @param directory the directory for {@code results.jsonl} */
     Results(Path directory) throws IOException {
         file = Files.createDirectories(directory).resolve("results.jsonl");
     }
 
-    void add(Workload workload, String contender, JsonLine line) throws IOException {
+    void add(String workload, String contender, JsonLine line) throws IOException {
         JsonLine labelled = new JsonLine()
-                .put("workload", workload.label())
+                .put("workload", workload)
                 .put("server", contender)
                 .putAll(line);
         results.add(new Result(workload, contender, labelled));
@@ -33,11 +34,14 @@ final class Results {
     }
 
     /** Returns the median of all runs, or NaN if there was none. */
-    double median(Workload workload, String contender, String key) {
-        return Median.of(results.stream()
-                .filter(result -> result.workload == workload && result.contender.equals(contender))
-                .flatMapToDouble(result -> result.line.number(key).stream())
-                .toArray());
+    double median(String workload, String contender, String key) {
+        return Median.of(values(workload, contender, key).toArray());
+    }
+
+    DoubleStream values(String workload, String contender, String key) {
+        return results.stream()
+                .filter(result -> result.workload.equals(workload) && result.contender.equals(contender))
+                .flatMapToDouble(result -> result.line.number(key).stream());
     }
 
     Path file() {

@@ -44,6 +44,17 @@ record Tool(Path workDirectory, String classPath) {
         }
     }
 
+    /** Returns a copy in which the directory's libraries with the prefix come first on the class path. */
+    Tool preferring(Path directory, String prefix) throws IOException {
+        try (Stream<Path> libraries = Files.list(directory)) {
+            Stream<String> wanted =
+                    libraries.filter(library -> isNamed(library, prefix)).map(Path::toString);
+            return new Tool(
+                    workDirectory,
+                    Stream.concat(wanted, Stream.of(classPath)).collect(Collectors.joining(File.pathSeparator)));
+        }
+    }
+
     private static boolean isNamed(Path library, String prefix) {
         return library.getFileName().toString().startsWith(prefix);
     }
@@ -89,6 +100,10 @@ record Tool(Path workDirectory, String classPath) {
         }
     }
 
+    interface ResultHandler {
+        void accept(JsonLine line) throws IOException;
+    }
+
     /** A running tool. Closing it kills the process. */
     static final class Running implements AutoCloseable {
         private final String tool;
@@ -126,6 +141,25 @@ record Tool(Path workDirectory, String classPath) {
                 line = lines.readLine();
             }
             return line;
+        }
+
+        /** Ends the tool's input, passes on each remaining result as it comes, and requires the exit status 0. */
+        void forEachResult(ResultHandler handler) throws IOException, InterruptedException {
+            process.getOutputStream().close();
+            for (String line = nextResult(); line != null; line = nextResult()) {
+                handler.accept(JsonLine.parse(line));
+            }
+            if (process.waitFor() != 0) {
+                throw new IOException(tool + " ended with the status " + process.exitValue()
+                        + "; see its .err file in the work directory");
+            }
+        }
+
+        /** Like {@link #forEachResult}, but collects them. */
+        List<JsonLine> results() throws IOException, InterruptedException {
+            List<JsonLine> results = new ArrayList<>();
+            forEachResult(results::add);
+            return results;
         }
 
         JsonLine lastLine() throws IOException {

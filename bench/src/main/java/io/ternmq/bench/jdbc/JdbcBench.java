@@ -2,6 +2,7 @@ package io.ternmq.bench.jdbc;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import io.ternmq.Message;
 import io.ternmq.bench.measure.JsonLine;
 import io.ternmq.bench.measure.Options;
 import io.ternmq.jdbc.server.DatabaseKind;
@@ -21,6 +22,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
@@ -30,8 +32,8 @@ import org.HdrHistogram.Histogram;
  * database_cpu_us are the CPU time per message in this process and in the database, which stay comparable on a busy
  * machine.
  * <pre>
- *   --seconds 6 a load   --size 1024   --databases postgresql,mariadb
- *   --queues ternmq,polled-table,db-scheduler   --loads async,waiting,steady,held
+ *   --seconds 6 a load   --warmup SECONDS   --size 1024   --databases postgresql,mariadb
+ *   --queues ternmq,polled-table,db-scheduler   --loads async,waiting,steady,held (or delayed,keyed)
  * </pre>
  */
 public final class JdbcBench {
@@ -39,6 +41,7 @@ public final class JdbcBench {
     private static final int SENDERS = 8;
     private static final int IN_FLIGHT_EACH = 64;
     private static final int STEADY = 1_000;
+    private static final Duration DELAY = Duration.ofHours(1);
     private static final long SLOWEST_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final Options options;
@@ -64,7 +67,11 @@ public final class JdbcBench {
         /**
          * Like {@link #ASYNC}, while an unrelated database transaction, begun before the first message, stays open.
          */
-        HELD
+        HELD,
+        /** Like {@link #ASYNC}, with a delay of an hour. Only TernMQ's queue runs it. */
+        DELAYED,
+        /** Like {@link #DELAYED}, and each message is a keyed job with a new key. */
+        KEYED
     }
 
     private enum Queue {
@@ -75,6 +82,7 @@ public final class JdbcBench {
 
     public int run() throws Exception {
         int seconds = options.count("seconds", 6);
+        int warmUpSeconds = options.count("warmup", seconds);
         int bodyBytes = options.count("size", 1_024);
         List<DatabaseKind> databases = databases(options);
         List<Queue> queues = chosen(options, Queue.class, "queues", "ternmq,polled-table,db-scheduler");
@@ -82,19 +90,32 @@ public final class JdbcBench {
         // --work is accepted but ignored: each database server uses its own temporary directory.
         String unused = options.text("work", "");
         options.rejectUnknown();
+        if ((loads.contains(Load.DELAYED) || loads.contains(Load.KEYED)) && !queues.equals(List.of(Queue.TERNMQ))) {
+            throw new IllegalArgumentException(
+                    "--queues: '" + options.text("queues", "") + "' (expected with delayed or keyed: ternmq)");
+        }
         for (DatabaseKind kind : databases) {
             for (Queue queue : queues) {
+                for (Load load : loads) {
                 QueueFactory factory = switch (queue) {
-                    case TERNMQ -> url -> new TernQueue(url, bodyBytes);
+                    case TERNMQ -> url -> new TernQueue(url, bodyBytes, shape(load));
                     case POLLED_TABLE -> url -> new PolledTable(url, bodyBytes);
                     case DB_SCHEDULER -> url -> scheduler(kind, url, bodyBytes);
                 };
-                for (Load load : loads) {
-                    measure(kind, queue, load, seconds, factory);
+                    measure(kind, queue, load, warmUpSeconds, seconds, factory);
                 }
             }
         }
         return 0;
+    }
+
+    private static UnaryOperator<Message> shape(Load load) {
+        var jobCount = new AtomicLong();
+        return switch (load) {
+            case DELAYED -> message -> message.delay(DELAY);
+            case KEYED -> message -> message.delay(DELAY).replacing("job-" + jobCount.incrementAndGet());
+            case ASYNC, WAITING, STEADY, HELD -> UnaryOperator.identity();
+        };
     }
 
     static List<DatabaseKind> databases(Options options) {
@@ -127,7 +148,7 @@ public final class JdbcBench {
         return new SchedulerTable(new HikariDataSource(config), kind.isPostgres(), bodyBytes);
     }
 
-    private void measure(DatabaseKind kind, Queue name, Load load, int seconds, QueueFactory factory) throws Exception {
+    private void measure(DatabaseKind kind, Queue name, Load load, int warmUpSeconds, int seconds, QueueFactory factory) throws Exception {
         try (DatabaseServer server = DatabaseServer.durable(kind);
                 Connection holder = server.connect();
                 DatabaseQueue queue = factory.create(server.url())) {
@@ -140,7 +161,7 @@ public final class JdbcBench {
                 latencies.recordValue(Math.min(SLOWEST_NANOS, System.nanoTime() - sentNanos));
                 handled.incrementAndGet();
             });
-            send(queue, load, seconds); // warms up
+            send(queue, load, warmUpSeconds);
             latencies.reset();
             long before = handled.get();
             Duration cpu = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
@@ -195,7 +216,7 @@ public final class JdbcBench {
             Thread thread = new Thread(() -> {
                 try {
                     switch (load) {
-                        case ASYNC, HELD -> sendAsync(queue, endNanos, sent, 0);
+                        case ASYNC, HELD, DELAYED, KEYED -> sendAsync(queue, endNanos, sent, 0);
                         case WAITING -> sendSync(queue, endNanos, sent);
                         case STEADY -> sendSteadily(queue, endNanos, sent);
                     }

@@ -71,7 +71,7 @@ public final class JdbcSoak {
         for (DatabaseKind kind : databases) {
             try (DatabaseServer server = DatabaseServer.durable(kind);
                     Connection holder = server.connect();
-                    DatabaseQueue queue = new TernQueue(server.url(), bodyBytes)) {
+                    DatabaseQueue queue = new TernQueue(server.url(), bodyBytes, message -> message)) {
                 if (isHeld) {
                     JdbcBench.hold(holder);
                 }

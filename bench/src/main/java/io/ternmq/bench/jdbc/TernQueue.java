@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 
 /** TernMQ's database queue. Producers and consumers use separate engines, to simulate separate processes. */
 final class TernQueue implements DatabaseQueue {
@@ -24,8 +25,10 @@ final class TernQueue implements DatabaseQueue {
     private final AtomicInteger turn = new AtomicInteger();
     private final String url;
     private final int bodyBytes;
+    private final UnaryOperator<Message> shape;
 
-    TernQueue(String url, int bodyBytes) {
+    TernQueue(String url, int bodyBytes, UnaryOperator<Message> shape) {
+        this.shape = shape;
         this.url = url;
         this.bodyBytes = bodyBytes;
         for (int i = 0; i < SENDING; i++) {
@@ -52,8 +55,8 @@ final class TernQueue implements DatabaseQueue {
     }
 
     private Message message(long sentNanos) {
-        return Message.to("bench")
-                .body(ByteBuffer.allocate(bodyBytes).putLong(sentNanos).array());
+        return shape.apply(Message.to("bench")
+                .body(ByteBuffer.allocate(bodyBytes).putLong(sentNanos).array()));
     }
 
     private Producer next() {

@@ -45,6 +45,7 @@ public final class MqttLoad {
             publishFor(measuredMs, qos, all, publishers);
             long count = all.receivedCount - before;
             return new JsonLine()
+                    .put("messages", count)
                     .put("msg_s", count * 1e9 / (System.nanoTime() - startNs))
                     .put("server_cpu_us_per_msg", (cpuSeconds + server.cpuSeconds()) * 1e6 / count);
         }

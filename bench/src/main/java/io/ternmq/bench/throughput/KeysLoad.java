@@ -29,12 +29,13 @@ import java.util.function.Supplier;
  *   <li>{@code wait}: one key has a backlog, first a tenth of the count and then all of it. Other keys send one job each,
  *       at random times. Counts the large key's jobs that start between such a send and its start, and measures the
  *       server's live heap.
- *   <li>{@code rate}: a fair and a plain group consume the same backlog of many keys in turn, with handlers that first
- *       return at once and then wait 5 ms.
+ *   <li>{@code rate}: a fair and a plain group consume the same backlog of many keys in turn, with handlers that
+ *       return at once.
+ *   <li>{@code slow}: the same, and then with handlers that wait 5 ms.
  * </ul>
  * <pre>
  *   --address tern://127.0.0.1:9876   --pid SERVER   --work DIR   --count 1000000   --keys 1000   --rounds 3
- *   --parts wait,rate
+ *   --parts wait,rate,slow
  * </pre>
  */
 public final class KeysLoad {
@@ -65,10 +66,7 @@ public final class KeysLoad {
         count = options.count("count", 1_000_000);
         keys = options.count("keys", 1_000);
         rounds = options.count("rounds", 3);
-        parts = List.of(options.text("parts", "wait,rate").split(",", -1));
-        if (!List.of("wait", "rate").containsAll(parts)) {
-            throw new IllegalArgumentException("parts: " + parts + " (expected: wait, rate or both)");
-        }
+        parts = options.someOf("parts", "wait,rate,slow", List.of("wait", "rate", "slow"));
         options.rejectUnknown();
     }
 
@@ -78,11 +76,13 @@ public final class KeysLoad {
                 double tenthMib = measureWaits(mq, count / 10, "tenth_");
                 line.put("heap_ratio", measureWaits(mq, count, "") / tenthMib);
             }
-            if (parts.contains("rate")) {
+            if (parts.contains("rate") || parts.contains("slow")) {
                 String topic = backlog(mq, count, () -> "t" + random.nextInt(keys));
                 double unusedWarmUp = consume(mq, topic, false, 0) + consume(mq, topic, true, 0);
                 compareRates(mq, topic, 0, "");
-                compareRates(mq, topic, SLOW_HANDLER_MS, "slow_");
+                if (parts.contains("slow")) {
+                    compareRates(mq, topic, SLOW_HANDLER_MS, "slow_");
+                }
             }
         }
         out.println(line);

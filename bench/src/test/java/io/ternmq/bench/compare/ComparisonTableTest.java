@@ -24,9 +24,9 @@ class ComparisonTableTest {
     @Test
     void comparesMedians() throws IOException {
         for (double rate : new double[] {90_000, 60_000, 10}) {
-            results.add(Workload.ASYNC_1000, "TernMQ", new JsonLine().put("msg_s", rate));
+            results.add(Workload.ASYNC_1000.label(), "TernMQ", new JsonLine().put("msg_s", rate));
         }
-        results.add(Workload.ASYNC_1000, "RocketMQ", new JsonLine().put("msg_s", 20_000.0));
+        results.add(Workload.ASYNC_1000.label(), "RocketMQ", new JsonLine().put("msg_s", 20_000.0));
         assertThat(new ComparisonTable(results).lines())
                 .last()
                 .isEqualTo("| async, 1,000 in flight, 1 KB: sends/s | 60,000 | 20,000 | 3.00 × | ≥ 2 × |  | yes |");
@@ -34,9 +34,9 @@ class ComparisonTableTest {
 
     @Test
     void takesTheCeilingOfForcedSendsFromThoseThatAreNot() throws IOException {
-        results.add(Workload.SYNC_64_FORCED, "TernMQ", new JsonLine().put("msg_s", 900.0));
-        results.add(Workload.SYNC_64_FORCED, "RocketMQ", new JsonLine().put("msg_s", 600.0));
-        results.add(Workload.SYNC_64, "null", new JsonLine().put("msg_s", 1_000.0));
+        results.add(Workload.SYNC_64_FORCED.label(), "TernMQ", new JsonLine().put("msg_s", 900.0));
+        results.add(Workload.SYNC_64_FORCED.label(), "RocketMQ", new JsonLine().put("msg_s", 600.0));
+        results.add(Workload.SYNC_64.label(), "null", new JsonLine().put("msg_s", 1_000.0));
         assertThat(new ComparisonTable(results).lines())
                 .last()
                 .asString()
@@ -50,7 +50,7 @@ class ComparisonTableTest {
 
     @Test
     void keepsEachResultInAFile() throws IOException {
-        results.add(Workload.SIZE, "TernMQ", new JsonLine().put("size_mb", 12.0));
+        results.add(Workload.SIZE.label(), "TernMQ", new JsonLine().put("size_mb", 12.0));
         assertThat(Files.readAllLines(results.file()))
                 .containsExactly("{\"workload\":\"size\",\"server\":\"TernMQ\",\"size_mb\":12}");
     }
