@@ -67,7 +67,8 @@ record Kafka(Path libraryDirectory, Path workDirectory, String brokerHeap) imple
         }
         ServerProcesses server = new ServerProcesses(workDirectory.resolve("logs")); // its start excludes formatting
         for (int node = 1; node <= data.size(); node++) {
-            List<String> properties = List.of(configuration.resolve(node + ".properties").toString());
+            List<String> properties =
+                    List.of(configuration.resolve(node + ".properties").toString());
             int port = ports(data.size()).get(node - 1);
             server.start("kafka-" + node, command(brokerHeap, "kafka.Kafka", properties), Map.of(), port);
         }

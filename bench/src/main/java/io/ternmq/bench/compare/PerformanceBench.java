@@ -71,7 +71,7 @@ public final class PerformanceBench {
         servers = options.someOf("servers", String.join(",", SERVERS), SERVERS);
         nodeCounts = options.someOf("nodes", "1,3", List.of("1", "3"));
         isQuick = options.flag("quick");
-        steps = new Steps(out, options.secondsAsMs("timeout", 150));
+        steps = new Steps(out, options.secondsAsMs("timeout", 180));
         Path resultsDirectory = options.directory("results");
         options.rejectUnknown();
         results = new Results(resultsDirectory);
@@ -279,7 +279,8 @@ public final class PerformanceBench {
             JsonLine line = new Tool(work).run("load", arguments);
             add(set.name(), workload.label(), line);
             // RocketMQ rejects sends by design while it is busy, and the rates leave those out.
-            boolean hasErrors = set.product.equals("ternmq") && line.number("errors").orElse(0) > 0;
+            boolean hasErrors =
+                    set.product.equals("ternmq") && line.number("errors").orElse(0) > 0;
             if (hasErrors || line.number("losses").orElse(0) > 0) {
                 throw new IOException("messages were rejected or lost: " + line);
             }
@@ -372,6 +373,7 @@ public final class PerformanceBench {
     }
 
     private static List<String> words(String format, Object... values) {
-        return new ArrayList<>(List.of(String.format(Locale.ROOT, format, values).split(" ", -1)));
+        return new ArrayList<>(
+                List.of(String.format(Locale.ROOT, format, values).split(" ", -1)));
     }
 }

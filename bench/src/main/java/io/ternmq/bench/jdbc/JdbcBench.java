@@ -97,11 +97,11 @@ public final class JdbcBench {
         for (DatabaseKind kind : databases) {
             for (Queue queue : queues) {
                 for (Load load : loads) {
-                QueueFactory factory = switch (queue) {
-                    case TERNMQ -> url -> new TernQueue(url, bodyBytes, shape(load));
-                    case POLLED_TABLE -> url -> new PolledTable(url, bodyBytes);
-                    case DB_SCHEDULER -> url -> scheduler(kind, url, bodyBytes);
-                };
+                    QueueFactory factory = switch (queue) {
+                        case TERNMQ -> url -> new TernQueue(url, bodyBytes, shape(load));
+                        case POLLED_TABLE -> url -> new PolledTable(url, bodyBytes);
+                        case DB_SCHEDULER -> url -> scheduler(kind, url, bodyBytes);
+                    };
                     measure(kind, queue, load, warmUpSeconds, seconds, factory);
                 }
             }
@@ -148,7 +148,8 @@ public final class JdbcBench {
         return new SchedulerTable(new HikariDataSource(config), kind.isPostgres(), bodyBytes);
     }
 
-    private void measure(DatabaseKind kind, Queue name, Load load, int warmUpSeconds, int seconds, QueueFactory factory) throws Exception {
+    private void measure(DatabaseKind kind, Queue name, Load load, int warmUpSeconds, int seconds, QueueFactory factory)
+            throws Exception {
         try (DatabaseServer server = DatabaseServer.durable(kind);
                 Connection holder = server.connect();
                 DatabaseQueue queue = factory.create(server.url())) {

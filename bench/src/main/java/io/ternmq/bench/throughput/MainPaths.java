@@ -124,7 +124,8 @@ public final class MainPaths implements AutoCloseable {
                 .on(MESSAGES, message -> left.countDown())
                 .start()) {
             if (!left.await(ThroughputClient.TIMEOUT_S, TimeUnit.SECONDS)) {
-                throw new IllegalStateException(subscription.group() + ": " + left.getCount() + " messages are missing");
+                throw new IllegalStateException(
+                        subscription.group() + ": " + left.getCount() + " messages are missing");
             }
         }
     }
