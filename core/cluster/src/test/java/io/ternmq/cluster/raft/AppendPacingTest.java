@@ -68,8 +68,11 @@ class AppendPacingTest {
         try (var group = new RaftTestGroup(directory, 3, 4_000)) {
             for (int node = 0; node < 3; node++) {
                 group.add();
-                group.serve(node);
             }
+            group.node(0).listen(RaftTestGroup.id(0));
+            group.serve(1);
+            group.serve(2);
+            group.node(0).bootstrap(group.group());
             group.replicate(entry(0));
             AtomicLong clock = group.stopClock();
             for (int node = 0; node < 3; node++) {
@@ -86,7 +89,12 @@ class AppendPacingTest {
             List<Integer> followers = followersByProgress(group);
 
             group.node(followers.get(1)).close();
-            clock.addAndGet(INTERVAL_NANOS);
+            byte[] next = entry(sent.incrementAndGet());
+            group.node(3 - followers.get(0) - followers.get(1)).propose(next, () -> {});
+            await().atMost(Duration.ofSeconds(30)).until(() -> {
+                clock.addAndGet(INTERVAL_NANOS);
+                return group.applied(followers.get(0)).contains(ByteBuffer.wrap(next));
+            });
             for (int i = 0; i < 20; i++) {
                 group.replicate(entry(sent.incrementAndGet()));
             }
