@@ -13,7 +13,7 @@
   <artifactId>ternmq-example-orders</artifactId>
   <version>0.4.0</version>
   <name>TernMQ example: orders</name>
-  <description>Takes orders over HTTP, and keeps them and the queue in one database.</description>
+  <description>The tutorial's shop, which sends its orders through an outbox.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -41,6 +41,22 @@
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
       <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-spring-boot-test</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The examples run, and the README shows them as they are. */
+/** The examples run, and the README and the manual show them as they are. */
 @Timeout(60) // they wait for what they show
 class ExamplesTest {
 
@@ -45,20 +45,20 @@ class ExamplesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"README.md", "README.zh-CN.md", "docs/learn/recipes.md"})
-    void everyBlockOfJavaWithTheQueueInTheReadmeIsPartOfAnExample(String readme) throws IOException {
-        List<String> shown = javaBlocks(ROOT.resolve(readme));
-        assertThat(shown).as("blocks shown").hasSizeGreaterThan(1);
+    @ValueSource(strings = {"README.md", "README.zh-CN.md", "docs/learn/tutorial.md", "docs/learn/transactions.md", "docs/operate/tracing.md"})
+    void everyBlockOfJavaWithTheQueueIsPartOfAnExample(String page) throws IOException {
+        List<String> shown = javaBlocks(ROOT.resolve(page));
+        assertThat(shown).as("blocks shown").isNotEmpty();
         List<String> examples = examples();
         assertThat(shown).allSatisfy(block -> assertThat(examples).anyMatch(example -> example.contains(block)));
     }
 
-    /** The blocks that show this API, except complete programs, which {@code ManualProgramsTest} runs. */
-    private static List<String> javaBlocks(Path readme) throws IOException {
+    /** The blocks that show this API, except those that {@code ManualProgramsTest} or {@code GuidesTest} covers. */
+    private static List<String> javaBlocks(Path page) throws IOException {
         List<String> blocks = new ArrayList<>();
-        for (String block : Files.readString(readme).split("```java\n", -1)) {
+        for (String block : Files.readString(page).split("```java\n", -1)) {
             String code = block.substring(0, Math.max(0, block.indexOf("```")));
-            if (!code.startsWith("import ") && (code.contains("mq.") || code.contains("@Tern"))) {
+            if (Stream.of("import ", "package ", "// ").noneMatch(code::startsWith) && Stream.of("mq.", "TernMQ.", "messages.", "@Tern").anyMatch(code::contains)) {
                 blocks.add(withoutIndent(code));
             }
         }

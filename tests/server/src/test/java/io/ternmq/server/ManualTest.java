@@ -2,6 +2,8 @@ package io.ternmq.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.fixtures.ManualSection;
+import io.ternmq.fixtures.ManualTerminal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
@@ -12,7 +14,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ManualTest {
 
     private static final Path ROOT = Path.of("..", "..");
-    private static final Pattern COMMANDS = Pattern.compile("```bash\\n(.*?)```", Pattern.DOTALL);
+    private static final String TUTORIAL = "docs/learn/tutorial.md";
     private static final Pattern CODE = Pattern.compile("```.*?```", Pattern.DOTALL);
     private static final Pattern LINK = Pattern.compile("]\\(([^):#\\s]*)(?:#([^)\\s]*))?\\)");
     private static final Pattern MENTION = Pattern.compile("docs/[\\w./-]+\\.(?:md|json|png)");
@@ -116,43 +118,26 @@ class ManualTest {
                 .toList();
     }
 
-    private static List<String> commands(String page) throws IOException {
-        return COMMANDS.matcher(Files.readString(ROOT.resolve("docs").resolve(page)))
+    private static List<String> codeBlocks(String page) throws IOException {
+        return CODE.matcher(Files.readString(ROOT.resolve(page)))
                 .results()
-                .map(block -> block.group(1))
+                .map(MatchResult::group)
                 .toList();
     }
 
     @Test
-    void theTutorialWorksAsWrittenInBothLanguages() throws IOException, InterruptedException {
-        List<String> commands = commands("learn/tutorial.md");
-        assertThat(commands("learn/tutorial.zh-CN.md")).isEqualTo(commands);
-        Programs.assumeInstalled("curl");
-        try (var fixture = ServerFixture.start(directory.resolve("data"))) {
-            String script = """
-                    set -eu -o pipefail
-                    program=("$@")
-                    tern() { timeout 60 "${program[@]}" "$@"; }
-                    """
-                    + String.join("", commands)
-                            .replace("./tern ", "tern ")
-                            .replace(
-                                    "localhost:8080",
-                                    "127.0.0.1:" + fixture.server().httpPorts().get(0));
-            Path output = directory.resolve("output");
-            ProcessBuilder builder = new ProcessBuilder("bash", "-c", script, "tutorial")
-                    .redirectErrorStream(true)
-                    .redirectOutput(output.toFile());
-            builder.command().addAll(ChildJvm.tern());
-            builder.environment()
-                    .put("TERN_CONNECT", "127.0.0.1:" + fixture.server().nameServerPort());
-            Process shell = builder.start();
+    void theChineseTutorialHasTheSameCodeAndOutput() throws IOException {
+        assertThat(codeBlocks("docs/learn/tutorial.zh-CN.md")).isNotEmpty().isEqualTo(codeBlocks(TUTORIAL));
+    }
 
-            assertThat(shell.waitFor(5, TimeUnit.MINUTES)).isTrue();
-            assertThat(shell.exitValue()).as(Files.readString(output)).isZero();
-            assertThat(output)
-                    .content()
-                    .containsSubsequence("two books", "pay order 43", "welcome", "welcome", "welcome");
+    /** {@code SamplesTest} follows the later steps, which need the shop. */
+    @Test
+    void theTutorialsFirstStepsPrintTheDocumentedOutput() throws IOException, InterruptedException {
+        try (var fixture = ServerFixture.start(directory.resolve("data"))) {
+            var terminal = new ManualTerminal(ChildJvm.tern(), fixture.address(), Map.of());
+            for (String step : List.of("1. Send and consume", "2. Inspect", "3. Delay a message")) {
+                terminal.follow(ManualSection.read(TUTORIAL, step));
+            }
         }
     }
 }

@@ -17,14 +17,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compiles the manual's Java blocks. Those of the README and the recipes are part of the module {@code examples}, and
- * {@code GuidesTest} checks those of the stacks. Other tests run the complete programs, which start with their package or
- * imports. {@code TestServerPageTest} has the class path for those of the test server.
+ * Compiles the manual's Java blocks that no other test covers. {@code ExamplesTest} and {@code GuidesTest} compare some
+ * pages with code that runs. Other tests run the complete programs, which start with their package or imports.
+ * {@code TestServerPageTest} has the class path for those of the test server.
  */
 class ManualExamplesTest {
 
     private static final Path DOCS = Path.of("../../../docs");
     private static final Pattern JAVA = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL);
+
+    private static final Pattern COVERED_PAGE = Pattern.compile("(tutorial.*|transactions|tracing|test-server)\\.md");
 
     /** The imports and the application code that the blocks leave out. */
     private static final String APPLICATION = """
@@ -85,14 +87,12 @@ class ManualExamplesTest {
     private static List<String> members() throws IOException {
         List<String> members = new ArrayList<>();
         try (Stream<Path> files = Files.walk(DOCS)) {
-            for (Path page : files.filter(file -> file.toString().endsWith(".md"))
-                    .filter(file -> !file.endsWith("recipes.md") && !file.endsWith("stacks.md"))
-                    .filter(file -> !file.endsWith("test-server.md"))
-                    .toList()) {
+            for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
+                boolean isCovered = COVERED_PAGE.matcher(page.getFileName().toString()).matches();
                 Matcher block = JAVA.matcher(Files.readString(page));
                 while (block.find()) {
                     String code = block.group(1).replace("{ … }", "{}");
-                    if (code.startsWith("import ") || code.startsWith("package ")) {
+                    if (code.startsWith("import ") || code.startsWith("package ") || (isCovered && !code.startsWith("@Bean"))) {
                         continue;
                     }
                     members.add(

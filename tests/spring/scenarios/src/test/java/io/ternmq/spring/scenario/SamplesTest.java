@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.ReceivedMessage;
 import io.ternmq.TernMQ;
+import io.ternmq.fixtures.ManualSection;
+import io.ternmq.fixtures.ManualTerminal;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import java.io.IOException;
@@ -15,18 +17,21 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** The two sample applications at work together. */
+/** Runs the sample applications: the tutorial's shop, alone and with its worker, and the library. */
 class SamplesTest {
 
     private static final Path SAMPLES =
             Path.of("../../../examples/spring").toAbsolutePath().normalize();
+    private static final String TUTORIAL = "docs/learn/tutorial.md";
     private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
 
-    private final String database =
+    private String database =
             DatabaseServer.shared(DatabaseKind.POSTGRESQL).url();
     private final HttpClient http = HttpClient.newHttpClient();
 
@@ -60,8 +65,27 @@ class SamplesTest {
     }
 
     @Test
+    void theTutorialsShopPrintsTheDocumentedOutput(@TempDir Path directory) throws Exception {
+        assertThat(SAMPLES.resolve("orders/src/main/resources/application.properties"))
+                .content()
+                .contains(ManualSection.read(TUTORIAL, "4. Start the shop").first("properties"));
+        database = DatabaseServer.shared(DatabaseKind.POSTGRESQL).createDatabase("tutorial");
+
+        try (ServerProcess server = ServerProcess.start(directory);
+                ConfigurableApplicationContext shop =
+                        start("orders", "orders.Orders", "--server.port=0", "--ternmq.address=" + server.address())) {
+            String port = shop.getEnvironment().getRequiredProperty("local.server.port");
+            var terminal = new ManualTerminal(
+                    ServerProcess.tern(), server.address(), Map.of("localhost:8090", "127.0.0.1:" + port));
+            for (String step : List.of("5. Send in a transaction", "6. Listen", "7. Retry, and recover a dead letter")) {
+                terminal.follow(ManualSection.read(TUTORIAL, step));
+            }
+        }
+    }
+
+    @Test
     void anOrderIsPackedByAnotherApplicationWithinOneTrace() throws Exception {
-        try (ConfigurableApplicationContext orders = start("orders", "orders.Orders", "--server.port=0");
+        try (ConfigurableApplicationContext orders = start("orders", "orders.Orders", "--server.port=0", "--ternmq.address=jdbc:", "--ternmq.transactions=joined");
                 ConfigurableApplicationContext worker = start(
                         "worker",
                         "worker.Worker",

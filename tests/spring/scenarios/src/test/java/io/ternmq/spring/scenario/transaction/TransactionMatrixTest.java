@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.ternmq.spring.scenario.ServerProcess;
 import io.ternmq.BusyException;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;

@@ -1,4 +1,4 @@
-package io.ternmq.spring.scenario.transaction;
+package io.ternmq.spring.scenario;
 
 import static org.awaitility.Awaitility.await;
 
@@ -10,35 +10,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /** A server in a process of its own, because Spring Boot puts its own versions of Netty and Jackson on this class path. */
-record ServerProcess(Process process, String address) implements AutoCloseable {
+public record ServerProcess(Process process, String address) implements AutoCloseable {
 
     private static final Path TARGET = Path.of("../../../server/target");
 
-    static ServerProcess start(Path directory) throws IOException {
+    public static ServerProcess start(Path directory) throws IOException {
         int port = FreePorts.take();
         Path settings = Files.writeString(
                 directory.resolve("server.properties"),
                 "nameserver.port=%d%nbroker.port=0%ngrpc.port=0%nhttp.port=0%nmqtt.port=0%n".formatted(port));
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx128m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UnlockDiagnosticVMOptions",
-                        "-XX:-BytecodeVerificationRemote",
-                        "-Dkeystore.pkcs12.keyPbeIterationCount=1",
-                        "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-                        "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                        "-cp",
-                        TARGET.resolve("classes")
-                                + File.pathSeparator
-                                + Files.readString(TARGET.resolve("runtime-classpath")),
-                        "io.ternmq.server.cli.Main",
-                        "server",
-                        "--data=" + directory.resolve("data"),
-                        "--config=" + settings)
+        var command = new ArrayList<>(tern());
+        command.addAll(List.of("server", "--data=" + directory.resolve("data"), "--config=" + settings));
+        Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("server.log").toFile())
                 .start();
@@ -54,6 +41,24 @@ record ServerProcess(Process process, String address) implements AutoCloseable {
             throw new IllegalStateException(Files.readString(directory.resolve("server.log")));
         }
         return server;
+    }
+
+    /** Returns the command that stands for {@code tern}. */
+    static List<String> tern() throws IOException {
+        return List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx128m",
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UnlockDiagnosticVMOptions",
+                        "-XX:-BytecodeVerificationRemote",
+                        "-Dkeystore.pkcs12.keyPbeIterationCount=1",
+                        "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
+                        "--add-opens=java.base/java.nio=ALL-UNNAMED",
+                        "-cp",
+                        TARGET.resolve("classes")
+                                + File.pathSeparator
+                                + Files.readString(TARGET.resolve("runtime-classpath")),
+                        "io.ternmq.server.cli.Main");
     }
 
     @Override
