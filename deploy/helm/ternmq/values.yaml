@@ -29,7 +29,7 @@ serviceAccount:
 # The container's memory is the heap plus 384 MiB, unless resources says otherwise. A limit below the heap plus 256 MiB
 # is rejected.
 # For four cores or more, set for example 2048 here and 4Gi in resources: see "Large machines" in
-# docs/operate/memory.md.
+# docs/operate/sizing.md.
 heapMiB: 256
 resources:
   requests:

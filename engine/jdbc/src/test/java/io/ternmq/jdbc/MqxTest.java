@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** The statement in the docs takes messages of MQX along. */
 class MqxTest {
 
-    private static final Path DOCS = Path.of("../../docs/learn/migrating.md");
+    private static final Path DOCS = Path.of("../../docs/reference/other-queues.md");
 
     @Test
     void messagesOfMqxComeInTheirOrderWithKeyAndTag() throws IOException {

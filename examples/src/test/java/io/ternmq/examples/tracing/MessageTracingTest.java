@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
-/** The OpenTelemetry recipe of docs/learn/recipes.md, and the trace ids in TernMQ's logs. */
+/** The OpenTelemetry interceptors of docs/operate/tracing.md, and the trace ids in TernMQ's logs. */
 class MessageTracingTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

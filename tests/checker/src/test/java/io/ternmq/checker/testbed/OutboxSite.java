@@ -16,7 +16,7 @@ import java.util.Optional;
  * server of its own. Only a failover hits these machines. Thread-safe.
  */
 public final class OutboxSite {
-    /** The statement that {@code docs/operate/upgrade.md} gives for a rollback. */
+    /** The statement that {@code docs/reference/older-versions.md} gives for a rollback. */
     private static final String HAND_BACK = "UPDATE tern_outbox_waiting SET half = NULL WHERE half = 'outbox relay'";
 
     private final Testbed testbed;

@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The outbox and the idempotent consumer of {@code docs/learn/recipes.md}. Thread-safe. */
+/** The outbox and the idempotent consumer of {@code docs/learn/transactions.md}. Thread-safe. */
 final class DatabaseWorkload {
     static final String PLACED = "placed";
     static final String BOOKED = "booked";

@@ -60,7 +60,7 @@ class ManualProgramsTest {
         "docs/learn/keyed-jobs.md, Example",
         "docs/learn/fair-keys.md, Example",
         "docs/learn/lanes.md, Example",
-        "docs/learn/migrating.md, 'Global order, hooks and selectors'",
+        "docs/clients/api.md, 'Global order, hooks and selectors'",
         "docs/learn/schedules.md, Example",
         "docs/clients/api.md, Example",
         "docs/clients/client.md, Example",
@@ -103,6 +103,9 @@ class ManualProgramsTest {
         assertThat(codeBlocks("docs/learn/migrating.zh-CN.md"))
                 .isNotEmpty()
                 .isEqualTo(codeBlocks("docs/learn/migrating.md"));
+        assertThat(codeBlocks("docs/reference/other-queues.zh-CN.md"))
+                .isNotEmpty()
+                .isEqualTo(codeBlocks("docs/reference/other-queues.md"));
     }
 
     private static List<String> codeBlocks(String page) throws IOException {

@@ -25,7 +25,11 @@ public final class DocumentedExample {
      */
     public static void run(String page, String server, Map<String, String> replacements)
             throws IOException, InterruptedException {
-        ManualSection example = ManualSection.read(page, "Example");
+        run(ManualSection.read(page, "Example"), server, replacements);
+    }
+
+    static void run(ManualSection example, String server, Map<String, String> replacements)
+            throws IOException, InterruptedException {
         String script = example.first("bash");
         for (Map.Entry<String, String> replacement : replacements.entrySet()) {
             script = script.replace(replacement.getKey(), replacement.getValue());

@@ -57,7 +57,7 @@ class SettingsDocTest {
 
         With `--check`, the server validates its settings, prints what it would start, and exits with the status that a failed
         start would have, or with 0. It reads the certificates, keys and other files that the settings name, and compares the
-        settings with [the data directory](../operate/nodes.md#settings-that-contradict-the-data-directory). It changes nothing,
+        settings with [the data directory](cluster.md#settings-that-contradict-the-data-directory). It changes nothing,
         so it can run beside the running server; run it as the same user. It does not test whether the ports are free, and
         connects to no other node, database or backup destination.
 

@@ -59,7 +59,7 @@ class GuidesTest {
     @Test
     void myBatisGuideShipsTheOrder(CapturedOutput output) throws Exception {
         run(
-                ManualSection.read("docs/learn/stacks.md", "Spring Boot with MyBatis"),
+                ManualSection.read("docs/learn/transactions.md", "Spring Boot with MyBatis"),
                 "mybatis_guide",
                 output,
                 database -> {
@@ -79,7 +79,7 @@ class GuidesTest {
                 .replace("setup.orders()", "\"orders\"")
                 .replace("setup.shipped()", "\"shipped\"");
 
-        for (String paragraph : ManualSection.read("docs/learn/stacks.md", heading)
+        for (String paragraph : ManualSection.read("docs/learn/transactions.md", heading)
                 .first("java")
                 .split("\n\n", -1)) {
             assertThat(tested).contains(compact(paragraph).replace(".start()", ""));
