@@ -45,7 +45,14 @@ class ExamplesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"README.md", "README.zh-CN.md", "docs/learn/tutorial.md", "docs/learn/transactions.md", "docs/operate/tracing.md"})
+    @ValueSource(
+            strings = {
+                "README.md",
+                "README.zh-CN.md",
+                "docs/learn/tutorial.md",
+                "docs/learn/transactions.md",
+                "docs/operate/tracing.md"
+            })
     void everyBlockOfJavaWithTheQueueIsPartOfAnExample(String page) throws IOException {
         List<String> shown = javaBlocks(ROOT.resolve(page));
         assertThat(shown).as("blocks shown").isNotEmpty();
@@ -58,7 +65,8 @@ class ExamplesTest {
         List<String> blocks = new ArrayList<>();
         for (String block : Files.readString(page).split("```java\n", -1)) {
             String code = block.substring(0, Math.max(0, block.indexOf("```")));
-            if (Stream.of("import ", "package ", "// ").noneMatch(code::startsWith) && Stream.of("mq.", "TernMQ.", "messages.", "@Tern").anyMatch(code::contains)) {
+            if (Stream.of("import ", "package ", "// ").noneMatch(code::startsWith)
+                    && Stream.of("mq.", "TernMQ.", "messages.", "@Tern").anyMatch(code::contains)) {
                 blocks.add(withoutIndent(code));
             }
         }

@@ -38,7 +38,10 @@ class ManualCommandsTest {
         webhook.start();
         try (var server = ServerFixture.start(directory)) {
             String address = "127.0.0.1:" + webhook.getAddress().getPort();
-            DocumentedExample.run(ManualSection.read("docs/operate/monitoring.md", "Alerts"), server.address(), Map.of("localhost:9000", address));
+            DocumentedExample.run(
+                    ManualSection.read("docs/operate/monitoring.md", "Alerts"),
+                    server.address(),
+                    Map.of("localhost:9000", address));
         } finally {
             webhook.stop(0);
         }

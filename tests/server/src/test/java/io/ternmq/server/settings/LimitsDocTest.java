@@ -61,7 +61,7 @@ class LimitsDocTest {
         ternmq_limit_used / ternmq_limit_max > 0.8
         ```
 
-        A size with a [setting](settings.md) is that setting's default. [Memory](../operate/sizing.md#the-budget) explains the budget.
+        A size with a [setting](settings.md) is that setting's default. [Sizing](../operate/sizing.md) explains the budget.
         An embedded queue and a queue in a database report their limits in the same way.
         """;
 

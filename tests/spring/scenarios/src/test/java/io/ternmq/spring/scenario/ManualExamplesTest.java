@@ -87,12 +87,16 @@ class ManualExamplesTest {
     private static List<String> members() throws IOException {
         List<String> members = new ArrayList<>();
         try (Stream<Path> files = Files.walk(DOCS)) {
-            for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
-                boolean isCovered = COVERED_PAGE.matcher(page.getFileName().toString()).matches();
+            for (Path page :
+                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
+                boolean isCovered =
+                        COVERED_PAGE.matcher(page.getFileName().toString()).matches();
                 Matcher block = JAVA.matcher(Files.readString(page));
                 while (block.find()) {
                     String code = block.group(1).replace("{ … }", "{}");
-                    if (code.startsWith("import ") || code.startsWith("package ") || (isCovered && !code.startsWith("@Bean"))) {
+                    if (code.startsWith("import ")
+                            || code.startsWith("package ")
+                            || (isCovered && !code.startsWith("@Bean"))) {
                         continue;
                     }
                     members.add(

@@ -31,8 +31,7 @@ class SamplesTest {
     private static final String TUTORIAL = "docs/learn/tutorial.md";
     private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
 
-    private String database =
-            DatabaseServer.shared(DatabaseKind.POSTGRESQL).url();
+    private String database = DatabaseServer.shared(DatabaseKind.POSTGRESQL).url();
     private final HttpClient http = HttpClient.newHttpClient();
 
     /** By its name: it is compiled with the newest line of Spring Boot, and has settings of its own. */
@@ -77,7 +76,8 @@ class SamplesTest {
             String port = shop.getEnvironment().getRequiredProperty("local.server.port");
             var terminal = new ManualTerminal(
                     ServerProcess.tern(), server.address(), Map.of("localhost:8090", "127.0.0.1:" + port));
-            for (String step : List.of("5. Send in a transaction", "6. Listen", "7. Retry, and recover a dead letter")) {
+            for (String step :
+                    List.of("5. Send in a transaction", "6. Listen", "7. Retry, and recover a dead letter")) {
                 terminal.follow(ManualSection.read(TUTORIAL, step));
             }
         }
@@ -85,7 +85,12 @@ class SamplesTest {
 
     @Test
     void anOrderIsPackedByAnotherApplicationWithinOneTrace() throws Exception {
-        try (ConfigurableApplicationContext orders = start("orders", "orders.Orders", "--server.port=0", "--ternmq.address=jdbc:", "--ternmq.transactions=joined");
+        try (ConfigurableApplicationContext orders = start(
+                        "orders",
+                        "orders.Orders",
+                        "--server.port=0",
+                        "--ternmq.address=jdbc:",
+                        "--ternmq.transactions=joined");
                 ConfigurableApplicationContext worker = start(
                         "worker",
                         "worker.Worker",

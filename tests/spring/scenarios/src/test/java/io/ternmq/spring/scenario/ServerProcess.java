@@ -45,20 +45,19 @@ public record ServerProcess(Process process, String address) implements AutoClos
 
     /** Returns the command that stands for {@code tern}. */
     static List<String> tern() throws IOException {
-        return List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx128m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UnlockDiagnosticVMOptions",
-                        "-XX:-BytecodeVerificationRemote",
-                        "-Dkeystore.pkcs12.keyPbeIterationCount=1",
-                        "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-                        "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                        "-cp",
-                        TARGET.resolve("classes")
-                                + File.pathSeparator
-                                + Files.readString(TARGET.resolve("runtime-classpath")),
-                        "io.ternmq.server.cli.Main");
+        return List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx128m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote",
+                "-Dkeystore.pkcs12.keyPbeIterationCount=1",
+                "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
+                "--add-opens=java.base/java.nio=ALL-UNNAMED",
+                "-cp",
+                TARGET.resolve("classes") + File.pathSeparator + Files.readString(TARGET.resolve("runtime-classpath")),
+                "io.ternmq.server.cli.Main");
     }
 
     @Override

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.ternmq.spring.scenario.ServerProcess;
 import io.ternmq.BusyException;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
@@ -19,6 +18,7 @@ import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.spring.TernTemplate;
 import io.ternmq.spring.TransactionMode;
 import io.ternmq.spring.TransactionTracker;
+import io.ternmq.spring.scenario.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
