@@ -18,6 +18,7 @@ import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.spring.TernTemplate;
 import io.ternmq.spring.TransactionMode;
 import io.ternmq.spring.TransactionTracker;
+import io.ternmq.spring.scenario.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
