@@ -52,4 +52,18 @@ public record HttpApi(HttpClient client, int port, String token) {
     public JsonNode get(String path) throws IOException, InterruptedException {
         return json("GET", path, "");
     }
+
+    /** Logs in with a password, and returns a client that has a new token of that user. */
+    HttpApi logIn(String user, String password) throws IOException, InterruptedException {
+        String cookie = send("POST", "login", "{\"user\":\"" + user + "\",\"password\":\"" + password + "\"}")
+                .headers()
+                .firstValue("Set-Cookie")
+                .orElseThrow();
+        HttpRequest create = request("POST", "tokens", "{\"user\":\"" + user + "\",\"label\":\"t\"}")
+                .header("Cookie", cookie.split(";", 2)[0])
+                .build();
+        JsonNode created =
+                JSON.readTree(client.send(create, BodyHandlers.ofString()).body());
+        return new HttpApi(client, port, created.get("token").asText());
+    }
 }

@@ -156,7 +156,7 @@ class StoreServerTest {
         }
         a.text("PUT", "users/ada", "{\"role\":\"admin\",\"password\":\"a good one\"}");
         await().atMost(PATIENCE).until(() -> b.send("GET", "topics", "").statusCode() == 401);
-        HttpApi admin = DatabaseServers.api(second, logIn(b));
+        HttpApi admin = b.logIn("ada", "a good one");
         admin.text("PUT", "users/shop", """
                 {"grants": [{"kind": "topic", "pattern": "orders", "rights": ["receive"]},
                             {"kind": "group", "pattern": "billing", "rights": ["receive"]}]}""");
@@ -230,7 +230,7 @@ class StoreServerTest {
                 .findPath("id")
                 .asText();
         a.text("PUT", "users/ada", "{\"role\":\"admin\",\"password\":\"a good one\"}");
-        HttpApi admin = DatabaseServers.api(first, logIn(a));
+        HttpApi admin = a.logIn("ada", "a good one");
         admin.text("PUT", "users/shop", """
                 {"grants": [{"kind": "topic", "pattern": "orders", "rights": ["receive"]},
                             {"kind": "group", "pattern": "*", "rights": ["receive"]}]}""");
@@ -333,7 +333,7 @@ class StoreServerTest {
         assertRejected(a.send("POST", "groups/billing/take?topic=%25REPLY%25", ""), 403, "not internal");
 
         a.text("PUT", "users/ada", "{\"role\":\"admin\",\"password\":\"a good one\"}");
-        HttpApi admin = DatabaseServers.api(first, logIn(a));
+        HttpApi admin = a.logIn("ada", "a good one");
         admin.text("PUT", "users/shop", """
                 {"grants": [{"kind": "topic", "pattern": "*", "rights": ["send", "receive", "manage"]}]}""");
         HttpApi shop = DatabaseServers.api(
@@ -412,17 +412,6 @@ class StoreServerTest {
     }
 
     /** Returns a token of the administrator. */
-    private static String logIn(HttpApi api) throws Exception {
-        String cookie = cookie(api, ADA);
-        HttpRequest create = api.request("POST", "tokens", "{\"user\":\"ada\",\"label\":\"t\"}")
-                .header("Cookie", cookie)
-                .build();
-        return api.client()
-                .send(create, HttpResponse.BodyHandlers.ofString())
-                .body()
-                .replaceAll("(?s).*\"(tern_[^\"]+)\".*", "$1");
-    }
-
     @Test
     void anAlertIsNotifiedOnceHoweverManyServersRun() throws Exception {
         start(DatabaseServer.shared(DatabaseKind.POSTGRESQL));

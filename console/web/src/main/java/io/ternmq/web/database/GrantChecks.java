@@ -17,11 +17,9 @@ import io.ternmq.admin.common.SearchRules;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.naming.Names;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,10 +42,8 @@ final class GrantChecks {
             return call.applyTo(target);
         }
         return switch (call.operation().name()) {
-            case "topics.list" -> visible(call, target, (TopicView topic) -> principal.mayViewTopic(topic.name()));
-            case "groups.list" ->
-                visible(call, target, (GroupView group) -> principal.mayViewGroup(group.name()))
-                        .map(group -> visiblePart(principal, group));
+            case "topics.list" -> visibleTopics(principal, call, target.topics());
+            case "groups.list" -> visibleGroups(principal, call, target.groups());
             case "groups.lanes" ->
                 target.groups().lanes(name(call)).stream()
                         .filter(lane -> principal.mayViewTopic(lane.topic()))
@@ -177,20 +173,37 @@ final class GrantChecks {
         return first instanceof MessageQuery query ? query.topic() : (String) Objects.requireNonNull(first);
     }
 
-    /**
-     * Returns a page of the items that the user may view. It pages by name, because the database's cursors could reveal
-     * the names of hidden items.
-     */
-    @SuppressWarnings("unchecked") // the caller knows the operation's result
-    private static <T> Page<T> visible(AdminCall call, AdminAreas target, Predicate<T> mayView) {
-        List<T> all = Page.all(page -> (Page<T>) Objects.requireNonNull(new AdminCall(
-                        call.operation(),
-                        Arrays.asList(call.arguments().get(0), call.arguments().get(1), page))
-                .applyTo(target)));
-        return Page.byName(
-                all.stream().filter(mayView).toList(),
-                item -> item instanceof TopicView topic ? topic.name() : ((GroupView) item).name(),
-                (Page.Request) Objects.requireNonNull(call.arguments().get(2)));
+    /** Sorts and pages after filtering, because the database's cursors could reveal hidden topics. */
+    private static Page<TopicView> visibleTopics(Principal principal, AdminCall call, TopicAdmin topics) {
+        TopicAdmin.Selection selection = argument(call, 0, TopicAdmin.Selection.class);
+        List<TopicView> visible = Page.all(part -> topics.list(selection, TopicAdmin.Sort.NAME, part)).stream()
+                .filter(topic -> principal.mayViewTopic(topic.name()))
+                .toList();
+        Page.Request page = argument(call, 2, Page.Request.class);
+        return switch (argument(call, 1, TopicAdmin.Sort.class)) {
+            case NAME -> Page.byName(visible, TopicView::name, page);
+            case RATE -> Page.byValue(visible, TopicView::sentPerSecond, TopicView::name, page);
+            case MESSAGES -> Page.byValue(visible, TopicView::messages, TopicView::name, page);
+            case WAITING -> Page.byValue(visible, TopicView::waiting, TopicView::name, page);
+        };
+    }
+
+    /** Like {@link #visibleTopics}. A group's lag counts only the topics that the user may view. */
+    private static Page<GroupView> visibleGroups(Principal principal, AdminCall call, GroupAdmin groups) {
+        String text = argument(call, 0, String.class);
+        List<GroupView> visible = Page.all(part -> groups.list(text, GroupAdmin.Sort.NAME, part)).stream()
+                .filter(group -> principal.mayViewGroup(group.name()))
+                .map(group -> visiblePart(principal, group))
+                .toList();
+        Page.Request page = argument(call, 2, Page.Request.class);
+        return switch (argument(call, 1, GroupAdmin.Sort.class)) {
+            case NAME -> Page.byName(visible, GroupView::name, page);
+            case LAG -> Page.byValue(visible, GroupView::lagMessages, GroupView::name, page);
+        };
+    }
+
+    private static <T> T argument(AdminCall call, int index, Class<T> type) {
+        return type.cast(Objects.requireNonNull(call.arguments().get(index)));
     }
 
     private static GroupView visiblePart(Principal principal, GroupView group) {

@@ -68,12 +68,20 @@ public final class Groups implements GroupAdmin {
             case NAME -> Page.byName(groups, GroupConfig::name, page);
             case LAG -> {
                 Backlog.Snapshot snapshot = backlog.recent();
-                yield Page.byValue(groups, group -> snapshot.ofGroup(group.name()), GroupConfig::name, page);
+                yield Page.byValue(groups, group -> visibleLag(snapshot, group), GroupConfig::name, page);
             }
         };
         Map<String, Set<String>> elsewhere =
                 peers.of(found.items().stream().map(GroupConfig::name).toList());
         return found.map(group -> view(group, elsewhere, false));
+    }
+
+    /** A page's cursor contains this lag, so it must not count topics that the caller may not view. */
+    private long visibleLag(Backlog.Snapshot snapshot, GroupConfig group) {
+        return snapshot.byGroup().getOrDefault(group.name(), List.of()).stream()
+                .filter(lag -> shard.principal().mayViewTopic(lag.topic()))
+                .mapToLong(Backlog.Lag::messages)
+                .sum();
     }
 
     /** Returns the visible groups that this shard lacks, although they consume one of its topics. */
