@@ -40,7 +40,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -110,7 +109,7 @@ record JdbcSends(
     private JobRows.Change change(Partition selected, OutgoingMessage message, SendOptions options) {
         JobRequest job = Objects.requireNonNull(options.job());
         long delayMs = delayMs(message.message());
-        return new JobRows.Change(
+        return JobRows.Change.of(
                 topics.topicOf(selected),
                 options,
                 target(selected, message.message()).id(),
@@ -127,10 +126,10 @@ record JdbcSends(
         if (topic.deduplicationMs() == 0
                 && !options.isRetry()
                 && options.abandoned().isEmpty()) {
-            LongFunction<SendReceipt> receipt =
-                    seq -> delayedReceipt(part, id, seq, new WaitingMessages.JoinedRow(seq, 0), dueMs);
-            var remembered = request == null ? null : new WaitingMessages.Remembered(request, receipt);
-            return waiting.putDelayed(part.id(), dueMs, row, route, remembered).thenApply(receipt::apply);
+            var handle = new JdbcRecallHandle(0, 0, part.partition().id(), dueMs, row.id());
+            var remembered = request == null ? null : new WaitingMessages.Remembered(request, handle);
+            return waiting.putDelayed(part.id(), dueMs, row, route, remembered)
+                    .thenApply(seq -> delayedReceipt(part, id, seq, new WaitingMessages.JoinedRow(seq, 0), dueMs));
         }
         List<SentId> ids = Stream.concat(
                         Stream.ofNullable(request),

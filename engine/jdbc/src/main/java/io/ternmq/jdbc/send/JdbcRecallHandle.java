@@ -43,6 +43,11 @@ public record JdbcRecallHandle(long seq, long transaction, int partition, long d
 
     @Override
     public String toString() {
-        return seq + (transaction == 0 ? "" : "/" + transaction) + " " + partition + " " + dueMs + " " + id;
+        return seq + afterSeq();
+    }
+
+    /** Returns the text form without the row's key, which an INSERT puts in front. */
+    String afterSeq() {
+        return (transaction == 0 ? "" : "/" + transaction) + " " + partition + " " + dueMs + " " + id;
     }
 }

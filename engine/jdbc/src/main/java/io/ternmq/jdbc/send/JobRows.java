@@ -1,6 +1,9 @@
 package io.ternmq.jdbc.send;
 
 import io.ternmq.jdbc.message.PropertiesJson;
+import io.ternmq.jdbc.send.JobBatch.Job;
+import io.ternmq.jdbc.send.JobBatch.Row;
+import io.ternmq.jdbc.sql.BulkRows;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.SentId;
@@ -12,10 +15,17 @@ import io.ternmq.protocol.send.SendIdentity;
 import io.ternmq.protocol.send.SendOptions;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,126 +35,190 @@ import org.jspecify.annotations.Nullable;
  */
 public record JobRows(Dialect dialect, WaitingMessages waiting) {
     private static final String BY_ID = " WHERE high = ? AND low = ?";
+    private static final String INSERT = "INSERT INTO tern_sent (high, low, until, no, pos, handle) ";
+
+    private static final Comparator<SentId> LOCK_ORDER =
+            Comparator.comparingLong(SentId::high).thenComparingLong(SentId::low);
 
     /**
      * A request with its message.
      *
      * @param wantedMs the message's own delivery time, by the database's clock
+     * @param requestId null if the request is never repeated
+     * @param messageId null unless the topic has a deduplication window
      */
     public record Change(
-            JdbcTopic topic, SendOptions options, int part, NewMessage message, long wantedMs, RouteMark route) {
-        JobRequest request() {
-            return Objects.requireNonNull(options.job());
-        }
+            JdbcTopic topic,
+            JobRequest request,
+            int part,
+            NewMessage message,
+            long wantedMs,
+            RouteMark route,
+            SentId key,
+            @Nullable SentId requestId,
+            @Nullable SentId messageId,
+            List<SentId> abandonedIds) {
 
-        SentId key() {
-            return keyId(topic.id(), request().key());
+        public static Change of(
+                JdbcTopic topic, SendOptions options, int part, NewMessage message, long wantedMs, RouteMark route) {
+            JobRequest request = Objects.requireNonNull(options.job());
+            SendIdentity identity = options.identity(options.call(message.id()), topic.deduplicationMs());
+            return new Change(
+                    topic,
+                    request,
+                    part,
+                    message,
+                    wantedMs,
+                    route,
+                    keyId(topic.id(), request.key()),
+                    hash(topic, identity.request(), identity.keptMs()),
+                    hash(topic, identity.message(), identity.keptMs()),
+                    topic.abandonedIds(options));
         }
     }
 
     /** @param dueMs when the stored message is due; {@link Long#MAX_VALUE} if none was stored */
     public record Result(JobOutcome outcome, long dueMs) {}
 
-    /** @param handle when the series of replacements began, a space, and the message's id */
-    private record KeyRow(long seq, long untilMs, String handle) {
-        long sinceMs() {
-            return Long.parseLong(handle, 0, handle.indexOf(' '), 10);
-        }
-
-        String messageId() {
-            return handle.substring(handle.indexOf(' ') + 1);
-        }
-    }
-
     /** A message id has no line break, so it never has the same hash. */
     private static SentId keyId(int topic, String key) {
         return SentId.of(topic, "job\n" + key, 0);
     }
 
-    /** Applies a request within the connection's transaction. Blocks while another transaction holds the key. */
-    public Result apply(Connection connection, Change change) throws SQLException {
+    /** Applies a request within an application's transaction. Blocks while another transaction holds the key. */
+    Result join(Connection connection, Change change) throws SQLException {
         dialect.checkSize(List.of(change.message)); // first, because the application may commit after an exception
-        SentId key = change.key();
-        KeyRow row = lockKey(connection, key);
-        long nowMs = dialect.number(connection, "SELECT $now").orElseThrow();
-        boolean isPending = row.untilMs > nowMs && lockDueTime(connection, row) > nowMs;
-        JobOutcome outcome = change.request().outcome(isPending);
-        SendIdentity identity =
-                change.options.identity(change.options.call(change.message.id()), change.topic.deduplicationMs());
-        SentId requestId = hash(change.topic, identity.request(), identity.keptMs());
-        SentId messageId = hash(change.topic, identity.message(), identity.keptMs());
-        Optional<JobOutcome> first = record(connection, requestId, outcome);
-        if (first.isPresent()) {
-            return new Result(first.get(), Long.MAX_VALUE);
-        }
-        new SentRows(dialect).endAbandoned(connection, change.topic.abandonedIds(change.options));
-        if (outcome.storesMessage() && record(connection, messageId, outcome).isPresent()) {
-            set(connection, requestId, "no", JobOutcome.SKIPPED.code());
-            return new Result(JobOutcome.SKIPPED, Long.MAX_VALUE);
-        }
-        long dueMs = Long.MAX_VALUE;
-        if (outcome.storesMessage()) {
-            long sinceMs = isPending ? row.sinceMs() : nowMs;
-            dueMs = change.request().dueMs(change.wantedMs, sinceMs, nowMs);
-            long seq = waiting.insertDelayed(connection, change.part, dueMs, change.message, change.route);
-            String update = "UPDATE tern_sent SET pos = ?, until = ?, handle = ?" + BY_ID;
-            dialect.update(connection, update, seq, dueMs, sinceMs + " " + change.message.id(), key.high(), key.low());
-            set(connection, messageId, "pos", seq);
-        } else if (outcome == JobOutcome.CANCELLED) {
-            dialect.update(connection, "UPDATE tern_sent SET until = 0" + BY_ID, key.high(), key.low());
-        }
-        if (outcome.removesPending()) {
-            dialect.update(connection, "DELETE FROM tern_waiting WHERE seq = ?", row.seq);
-            forgetId(dialect, connection, change.topic, change.request().key(), row.messageId(), row.seq);
-        }
-        return new Result(outcome, dueMs);
-    }
-
-    /** An upsert locks exactly one row, whether it existed or not. Reading a missing one would lock a gap in InnoDB. */
-    private static String upsert(Dialect dialect, String assignment) {
-        return "INSERT INTO tern_sent (high, low, until, no, pos, handle) VALUES (?, ?, 0, -1, 0, '') ON "
-                + (dialect.isMySql() ? "DUPLICATE KEY UPDATE " : "CONFLICT (high, low) DO UPDATE SET ") + assignment;
-    }
-
-    private KeyRow lockKey(Connection connection, SentId key) throws SQLException {
-        dialect.update(connection, upsert(dialect, "no = -1"), key.high(), key.low());
-        String select = "SELECT pos, until, handle FROM tern_sent" + BY_ID + " FOR UPDATE";
-        return dialect.first(
-                        connection,
-                        select,
-                        row -> new KeyRow(row.getLong(1), row.getLong(2), row.getString(3)),
-                        key.high(),
-                        key.low())
-                .orElseThrow();
+        return apply(connection, new JobLocks.Joined(dialect, connection), List.of(change))
+                .get(0);
     }
 
     /**
-     * Returns the job's due time, or 0 if its message is gone. The lock holds the job back until the transaction ends,
-     * so a job for whose sake a send was skipped sees that transaction's changes.
+     * Applies requests in their order, within the engine's own transaction. If another transaction uses one of the keys,
+     * this fails with a lock timeout or a duplicate key.
      */
-    private long lockDueTime(Connection connection, KeyRow key) throws SQLException {
-        String select = "SELECT due FROM tern_waiting WHERE seq = ? AND id = ? FOR UPDATE";
-        return dialect.number(connection, select, key.seq, key.messageId()).orElse(0L);
+    List<Result> applyAll(Connection connection, List<Change> changes) throws SQLException {
+        return apply(connection, new JobLocks.Batched(dialect, connection), changes);
+    }
+
+    /** All transactions lock keys, then jobs, then ids, and the keys in one order, so that batches do not deadlock. */
+    private List<Result> apply(Connection connection, JobLocks locks, List<Change> changes) throws SQLException {
+        List<SentId> keys =
+                changes.stream().map(Change::key).distinct().sorted(LOCK_ORDER).toList();
+        Map<SentId, Row> rows = new HashMap<>();
+        locks.keys(keys).forEach(row -> rows.put(row.id, row));
+        long nowMs = dialect.number(connection, "SELECT $now").orElseThrow();
+        Map<SentId, Job> stored = new HashMap<>();
+        for (SentId key : keys) {
+            Row row = rows.computeIfAbsent(key, Row::new);
+            row.isChanged = !row.isStored; // only its insert shows that no other transaction has used the key
+            if (row.untilMs > nowMs) {
+                stored.put(key, row.storedJob());
+            }
+        }
+        if (!stored.isEmpty()) {
+            locks.jobs(stored.values());
+        }
+        Set<SentId> ids = ids(changes, stored);
+        if (!ids.isEmpty()) {
+            locks.ids(ids).forEach(row -> rows.putIfAbsent(row.id, row));
+            ids.forEach(id -> rows.computeIfAbsent(id, Row::new));
+        }
+
+        var batch = new JobBatch(nowMs, rows, stored);
+        List<Result> results = new ArrayList<>();
+        for (Change change : changes) {
+            results.add(batch.decide(change));
+        }
+        insert(connection, List.copyOf(batch.added()));
+        if (!batch.removed().isEmpty()) {
+            locks.delete(batch.removed());
+        }
+        writeChanged(connection, rows.values());
+        return results;
+    }
+
+    /** Returns the requests and message ids that the changes may read or write. */
+    private static Set<SentId> ids(List<Change> changes, Map<SentId, Job> stored) {
+        Set<SentId> ids = new LinkedHashSet<>();
+        for (Change change : changes) {
+            if (change.requestId != null) {
+                ids.add(change.requestId.row());
+            }
+            if (change.messageId != null) {
+                ids.add(change.messageId.row());
+            }
+            change.abandonedIds.forEach(id -> ids.add(id.row()));
+            Job job = stored.get(change.key);
+            if (job != null && change.request.outcome(true).removesPending()) {
+                ids.addAll(messageIds(change.topic, change.request.key(), job.messageId));
+            }
+        }
+        return ids;
+    }
+
+    private void insert(Connection connection, List<Job> jobs) throws SQLException {
+        if (jobs.isEmpty()) {
+            return;
+        }
+        List<WaitingMessages.Row> rows = new ArrayList<>();
+        for (Job job : jobs) {
+            Change change = Objects.requireNonNull(job.change);
+            rows.add(new WaitingMessages.Row(change.part, job.dueMs, null, change.message, change.route));
+        }
+        List<Long> seqs = waiting.insert(connection, rows);
+        for (int i = 0; i < jobs.size(); i++) {
+            jobs.get(i).seq = seqs.get(i);
+        }
+    }
+
+    private void writeChanged(Connection connection, Collection<Row> rows) throws SQLException {
+        Map<Boolean, List<Row>> byIsStored = rows.stream()
+                .filter(row -> row.isChanged)
+                .sorted(Comparator.comparing(row -> row.id, LOCK_ORDER))
+                .collect(Collectors.partitioningBy(row -> row.isStored));
+        String replace = Stream.of("until", "no", "pos", "handle")
+                .map(column -> column + " = " + (dialect.isMySql() ? "VALUES(" + column + ")" : "EXCLUDED." + column))
+                .collect(Collectors.joining(", "));
+        write(dialect, connection, byIsStored.getOrDefault(false, List.of()), "");
+        write(dialect, connection, byIsStored.getOrDefault(true, List.of()), onConflict(dialect) + replace);
+    }
+
+    /** @param onConflict empty to fail if one of the rows exists */
+    static void write(Dialect dialect, Connection connection, List<Row> rows, String onConflict) throws SQLException {
+        if (rows.isEmpty()) {
+            return;
+        }
+        BulkRows<Row> bulk = new BulkRows<>(rows)
+                .longs(row -> row.id.high())
+                .longs(row -> row.id.low())
+                .longs(row -> row.untilMs)
+                .ints(row -> row.no)
+                .longs(Row::pos)
+                .texts(row -> row.handle);
+        dialect.update(
+                connection,
+                INSERT + bulk.source(dialect) + onConflict,
+                bulk.values(dialect, connection).toArray());
+    }
+
+    /** Returns the start of an upsert's assignments. */
+    static String onConflict(Dialect dialect) {
+        return dialect.isMySql() ? " ON DUPLICATE KEY UPDATE " : " ON CONFLICT (high, low) DO UPDATE SET ";
     }
 
     private static @Nullable SentId hash(JdbcTopic topic, @Nullable String name, long keptMs) {
         return name == null ? null : SentId.of(topic.id(), name, keptMs);
     }
 
-    /** Keeps the outcome under a request or a message id. If that has an outcome already, returns it instead. */
-    private Optional<JobOutcome> record(Connection connection, @Nullable SentId id, JobOutcome outcome)
-            throws SQLException {
-        return id == null
-                ? Optional.empty()
-                : new SentRows(dialect)
-                        .add(connection, id, outcome.code(), -1)
-                        .map(first -> JobOutcome.ofCode(first.no()));
-    }
-
-    private void set(Connection connection, @Nullable SentId id, String column, long value) throws SQLException {
-        if (id != null) {
-            dialect.update(connection, "UPDATE tern_sent SET " + column + " = ?" + BY_ID, value, id.high(), id.low());
+    /** Returns the rows that may point to a job as its message id, whichever action has stored it. */
+    static List<SentId> messageIds(JdbcTopic topic, String key, String messageId) {
+        if (topic.deduplicationMs() == 0) {
+            return List.of();
         }
+        return Stream.of(JobRequest.Action.REPLACE, JobRequest.Action.SKIP)
+                .map(action -> JobRequest.identity(action, key, messageId, "", topic.deduplicationMs()))
+                .flatMap(identity -> Stream.ofNullable(hash(topic, identity.message(), 0)))
+                .toList();
     }
 
     /**
@@ -163,19 +237,16 @@ public record JobRows(Dialect dialect, WaitingMessages waiting) {
     }
 
     /**
-     * Expires the id that points to this job, whichever action has stored it. An id that version 0.4 has stored points
-     * nowhere, and stays, because it also stands for its request.
+     * Expires the id that points to this job. An id that version 0.4 has stored points nowhere, and stays, because it
+     * also stands for its request.
      */
     private static void forgetId(
             Dialect dialect, Connection connection, JdbcTopic topic, String key, String messageId, long seq)
             throws SQLException {
-        String expire = upsert(dialect, "until = CASE WHEN tern_sent.pos = ? THEN 0 ELSE tern_sent.until END");
-        for (JobRequest.Action action : List.of(JobRequest.Action.REPLACE, JobRequest.Action.SKIP)) {
-            SendIdentity identity = JobRequest.identity(action, key, messageId, "", topic.deduplicationMs());
-            SentId id = hash(topic, identity.message(), 0);
-            if (id != null) {
-                dialect.update(connection, expire, id.high(), id.low(), seq);
-            }
+        String expire = INSERT + "VALUES (?, ?, 0, -1, 0, '')" + onConflict(dialect)
+                + "until = CASE WHEN tern_sent.pos = ? THEN 0 ELSE tern_sent.until END";
+        for (SentId id : messageIds(topic, key, messageId)) {
+            dialect.update(connection, expire, id.high(), id.low(), seq);
         }
     }
 

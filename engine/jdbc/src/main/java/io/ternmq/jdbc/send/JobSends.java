@@ -13,6 +13,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -21,9 +22,9 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Runs the requests for keyed jobs, each in a transaction of its own or in the caller's. The engine's connection never
- * waits for a key that another transaction holds. That key's requests try again after a pause, in their order, while
- * the other keys go on. Thread-safe.
+ * Runs the requests for keyed jobs, in the caller's transaction or in batches of one transaction each. The engine's
+ * connection never waits long for a key that another transaction holds. The batch is split until that key is alone. Its
+ * requests then try again after a pause, in their order, while the other keys continue. Thread-safe.
  */
 public final class JobSends {
     private static final Duration PAUSE = Duration.ofMillis(10);
@@ -61,7 +62,8 @@ public final class JobSends {
         this.mover = mover;
         this.clock = clock;
         this.scheduler = scheduler;
-        this.queue = new SendQueue<>("keyed jobs", session, rows.dialect(), 1, batch -> batch.forEach(this::start));
+        this.queue =
+                new SendQueue<>("keyed jobs", session, rows.dialect(), WaitingMessages.BATCH_COUNT_MAX, this::start);
     }
 
     public CompletableFuture<JobOutcome> submit(JobRows.Change change) {
@@ -74,7 +76,7 @@ public final class JobSends {
     public JobOutcome join(Connection connection, JobRows.Change change) {
         rows.dialect().requireVersion3("a keyed job");
         try {
-            JobOutcome outcome = rows.apply(connection, change).outcome();
+            JobOutcome outcome = rows.join(connection, change).outcome();
             mover.expect();
             return outcome;
         } catch (SQLException e) {
@@ -82,17 +84,37 @@ public final class JobSends {
         }
     }
 
-    private void start(Request request) {
-        SentId key = request.change.key();
-        boolean isFirst = !held.containsKey(key);
-        if (isFirst && tryComplete(request)) {
+    private void start(List<Request> batch) {
+        List<Request> free = new ArrayList<>();
+        for (Request request : batch) {
+            if (held.containsKey(request.change.key())) {
+                hold(request);
+            } else {
+                free.add(request);
+            }
+        }
+        // A batch is repeated after a lost response, when a request without an id would undo the ones after it.
+        boolean isRepeatable = free.size() == 1 || free.stream().allMatch(each -> each.change.requestId() != null);
+        if (free.isEmpty() || (isRepeatable && tryComplete(free))) {
             return;
         }
+        if (free.size() == 1) {
+            hold(free.get(0));
+        } else {
+            start(free.subList(0, free.size() / 2));
+            start(free.subList(free.size() / 2, free.size()));
+        }
+    }
+
+    private void hold(Request request) {
         if (heldBytes + request.bytes() > HELD_BYTES_MAX) {
             session.limits()
                     .hit(LimitKind.DATABASE_SENDS, request.change.topic().name());
-            throw locked(request.change);
+            request.result.completeExceptionally(locked(request.change));
+            return;
         }
+        SentId key = request.change.key();
+        boolean isFirst = !held.containsKey(key);
         heldBytes += request.bytes();
         held.computeIfAbsent(key, any -> new ArrayDeque<>()).add(request);
         if (isFirst) {
@@ -112,7 +134,7 @@ public final class JobSends {
 
     private void retry(SentId key) {
         Deque<Request> requests = Objects.requireNonNull(held.get(key));
-        while (!requests.isEmpty() && tryComplete(requests.element())) {
+        while (!requests.isEmpty() && tryComplete(List.of(requests.element()))) {
             heldBytes -= requests.remove().bytes();
         }
         long nowMs = clock.nowMs();
@@ -128,30 +150,32 @@ public final class JobSends {
         }
     }
 
-    /** Returns false, with nothing changed, if another transaction holds the key. */
-    private boolean tryComplete(Request request) {
+    /** Returns false, with nothing changed, if another transaction holds a key, or if the batch must be split. */
+    private boolean tryComplete(List<Request> batch) {
+        List<JobRows.Change> changes = batch.stream().map(Request::change).toList();
         try {
-            JobRows.Result result =
-                    session.callChange("changing a keyed job", connection -> transact(connection, request.change));
-            mover.expect(result.dueMs());
-            request.result.complete(result.outcome());
+            List<JobRows.Result> results =
+                    session.callChange("changing a keyed job", connection -> transact(connection, changes));
+            mover.expect(results.stream().mapToLong(JobRows.Result::dueMs).min().orElseThrow());
+            for (int i = 0; i < batch.size(); i++) {
+                batch.get(i).result.complete(results.get(i).outcome());
+            }
         } catch (BusyException locked) {
             return false;
         } catch (RuntimeException e) {
-            request.result.completeExceptionally(e);
+            batch.forEach(each -> each.result.completeExceptionally(e));
         }
         return true;
     }
 
-    private JobRows.Result transact(Connection connection, JobRows.Change change) throws SQLException {
+    private List<JobRows.Result> transact(Connection connection, List<JobRows.Change> changes) throws SQLException {
         try {
-            return SqlTransaction.run(connection, open -> {
-                new SentRows(rows.dialect()).failIfHeld(open, change.key());
-                return rows.apply(open, change);
-            });
+            return SqlTransaction.run(connection, open -> rows.applyAll(open, changes));
         } catch (SQLException e) {
-            if (SqlFailures.isLocked(e)) {
-                throw locked(change);
+            // The database may have rejected only one of the requests, which must not fail the others.
+            boolean splits = changes.size() > 1 && !SqlFailures.mayHaveCommitted(e) && !SqlFailures.endsConnection(e);
+            if (splits || SqlFailures.isLocked(e) || SqlFailures.isDuplicateKey(e)) {
+                throw locked(changes.get(0));
             }
             throw e;
         }

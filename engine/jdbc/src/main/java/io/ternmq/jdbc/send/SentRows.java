@@ -72,19 +72,20 @@ public final class SentRows {
         return found;
     }
 
-    /**
-     * Locks the rows of the ids, using a join that touches no other rows. Because of NOWAIT, the query fails if an open
-     * transaction has inserted one of the ids.
-     */
     private List<Row> lockOnMySql(Connection connection, Collection<SentId> ids) throws SQLException {
+        return dialect.query(connection, COLUMNS + lockedOnMySql(ids), Row::of);
+    }
+
+    /**
+     * Returns the end of a query that locks the rows {@code s} of the ids, using a join that touches no other rows.
+     * Because of NOWAIT, the query fails if an open transaction has inserted one of the ids.
+     */
+    static String lockedOnMySql(Collection<SentId> ids) {
         String keys = ids.stream()
                 .map(id -> "SELECT " + id.high() + " AS high, " + id.low() + " AS low")
                 .collect(Collectors.joining(" UNION ALL "));
-        return dialect.query(
-                connection,
-                COLUMNS + "(" + keys + ") k STRAIGHT_JOIN tern_sent s FORCE INDEX (PRIMARY)"
-                        + " ON s.high = k.high AND s.low = k.low FOR UPDATE NOWAIT",
-                Row::of);
+        return "(" + keys + ") k STRAIGHT_JOIN tern_sent s FORCE INDEX (PRIMARY)"
+                + " ON s.high = k.high AND s.low = k.low FOR UPDATE NOWAIT";
     }
 
     private List<Row> readOnPostgres(Connection connection, Collection<SentId> ids) throws SQLException {
@@ -140,15 +141,15 @@ public final class SentRows {
     }
 
     /** Records the receipts of new requests in one statement, which fails if one of them is known. */
-    void addAll(Connection connection, Map<SentId, SendReceipt> receipts) throws SQLException {
+    void addAll(Connection connection, Map<SentId, FirstSend> receipts) throws SQLException {
         List<Object> values = new ArrayList<>();
-        receipts.forEach((id, receipt) -> values.addAll(List.of(
+        receipts.forEach((id, first) -> values.addAll(List.of(
                 id.high(),
                 id.low(),
                 id.windowMs(),
-                receipt.partition().id(),
-                receipt.offset(),
-                receipt.recallHandle().orElseThrow())));
+                first.no(),
+                first.offset(),
+                first.handle().orElseThrow())));
         String rows = String.join(", ", Collections.nCopies(receipts.size(), "(?, ?, $now + ?, ?, ?, ?)"));
         dialect.update(
                 connection,

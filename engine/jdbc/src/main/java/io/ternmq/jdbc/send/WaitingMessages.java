@@ -1,19 +1,20 @@
 package io.ternmq.jdbc.send;
 
-import io.ternmq.SendReceipt;
+import io.ternmq.jdbc.send.SentRows.FirstSend;
+import io.ternmq.jdbc.sql.BulkRows;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.SentId;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.SqlFailures;
 import io.ternmq.jdbc.sql.SqlTransaction;
+import io.ternmq.jdbc.sql.Statements;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -23,35 +24,37 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Stores delayed and half messages in {@code tern_waiting}, batching concurrent sends. Thread-safe. */
 public final class WaitingMessages {
 
-    private static final int BATCH_COUNT_MAX = 64;
+    static final int BATCH_COUNT_MAX = 512;
 
-    private static final int COLUMNS = 8;
+    private static final String INSERT = "INSERT INTO tern_waiting (part, due, half, id, sent_at, props, body, asked) ";
+
+    /** Numbers rise in the order of the rows, so the n-th number belongs to the n-th request. */
+    private static final String WITH_REQUESTS = " RETURNING seq), r AS (INSERT INTO tern_sent"
+            + " (high, low, until, no, pos, handle) SELECT high, low, (SELECT $now) + kept, no, seq, seq || handle"
+            + " FROM unnest(ARRAY(SELECT seq FROM w ORDER BY seq), ?, ?, ?, ?, ?) u (seq, high, low, kept, no, handle)"
+            + " WHERE high IS NOT NULL) SELECT seq FROM w ORDER BY seq";
 
     private final Session session;
     private final Dialect dialect;
     private final SendQueue<PendingInsert> queue;
 
-    private record PendingInsert(
-            int part,
-            long dueMs,
-            Optional<String> half,
-            NewMessage message,
-            RouteMark route,
-            @Nullable Remembered remembered,
-            CompletableFuture<Long> seq) {}
+    /** @param half the producer group of a half message */
+    record Row(int part, long dueMs, @Nullable String half, NewMessage message, RouteMark route) {}
+
+    private record PendingInsert(Row row, @Nullable Remembered remembered, CompletableFuture<Long> seq) {}
 
     /**
      * A request whose retries must get its first receipt.
      *
-     * @param receipt takes the row's key
+     * @param handle still without the row's key
      */
-    public record Remembered(SentId request, LongFunction<SendReceipt> receipt) {}
+    public record Remembered(SentId request, JdbcRecallHandle handle) {}
 
     public WaitingMessages(Session session, Dialect dialect) {
         this.session = session;
@@ -67,25 +70,18 @@ public final class WaitingMessages {
      * @return its row key
      */
     public CompletableFuture<Long> put(int part, long dueMs, Optional<String> half, NewMessage message) {
-        return put(part, dueMs, half, message, RouteMark.NONE, null);
+        return put(new Row(part, dueMs, half.orElse(null), message, RouteMark.NONE), null);
     }
 
-    private CompletableFuture<Long> put(
-            int part,
-            long dueMs,
-            Optional<String> half,
-            NewMessage message,
-            RouteMark route,
-            @Nullable Remembered remembered) {
-        PendingInsert insert =
-                new PendingInsert(part, dueMs, half, message, route, remembered, new CompletableFuture<>());
-        return queue.add(insert, List.of(message), insert.seq());
+    private CompletableFuture<Long> put(Row row, @Nullable Remembered remembered) {
+        PendingInsert insert = new PendingInsert(row, remembered, new CompletableFuture<>());
+        return queue.add(insert, List.of(row.message), insert.seq());
     }
 
     /** Stores a delayed message that may follow its key, and returns its row key. */
     public CompletableFuture<Long> putDelayed(
             int part, long dueMs, NewMessage message, RouteMark route, @Nullable Remembered remembered) {
-        return put(part, dueMs, Optional.empty(), message, route, remembered);
+        return put(new Row(part, dueMs, null, message, route), remembered);
     }
 
     /** Returns false if the tables are too old to have a place for a request. */
@@ -109,44 +105,71 @@ public final class WaitingMessages {
      * either completely or not at all. A retry therefore looks for the batch before inserting it again.
      */
     private List<Long> insertIdempotently(List<PendingInsert> batch) {
+        List<Row> rows = batch.stream().map(PendingInsert::row).toList();
+        Optional<Remembered> first = batch.stream()
+                .flatMap(each -> Stream.ofNullable(each.remembered))
+                .findFirst();
         AtomicBoolean isTried = new AtomicBoolean();
         return session.callChange("storing delayed or transactional messages", connection -> {
             boolean isRepeat = isTried.getAndSet(true);
             if (isRepeat) {
-                List<Long> found = find(connection, batch);
+                List<Long> found = find(connection, rows);
                 if (found.size() == batch.size()) {
                     return found;
                 }
             }
-            return batch.stream().allMatch(each -> each.remembered == null)
-                    ? insert(connection, batch)
-                    : SqlTransaction.run(connection, open -> insertWithRequests(open, batch, isRepeat));
+            if (first.isEmpty()) {
+                return insert(connection, rows);
+            }
+            if (!dialect.isMySql() && !isRepeat) {
+                return insertOnPostgres(connection, rows, batch);
+            }
+            // The rows of the requests conflict with an earlier attempt, even one that commits late or was cancelled.
+            return SqlTransaction.run(connection, open -> {
+                if (isRepeat) {
+                    new SentRows(dialect).failIfHeld(open, first.get().request);
+                }
+                return dialect.isMySql() ? insertOnMySql(open, rows, batch) : insertOnPostgres(open, rows, batch);
+            });
         });
     }
 
-    /** The rows of the requests conflict with an earlier attempt, even one that commits late or was cancelled. */
-    private List<Long> insertWithRequests(Connection connection, List<PendingInsert> batch, boolean isRepeat)
+    /** Inserts the messages and their requests in one statement. */
+    private List<Long> insertOnPostgres(Connection connection, List<Row> rows, List<PendingInsert> batch)
             throws SQLException {
-        var rows = new SentRows(dialect);
-        List<Long> seqs = insert(connection, batch);
-        Map<SentId, SendReceipt> receipts = new LinkedHashMap<>();
+        BulkRows<Row> messages = bulk(rows);
+        List<Object> values = new ArrayList<>(messages.values(dialect, connection));
+        values.addAll(new BulkRows<>(batch)
+                .longs(each -> each.remembered == null ? null : each.remembered.request.high())
+                .longs(each -> each.remembered == null ? null : each.remembered.request.low())
+                .longs(each -> each.remembered == null ? null : each.remembered.request.windowMs())
+                .ints(each -> each.remembered == null ? null : each.remembered.handle.partition())
+                .texts(each -> each.remembered == null ? null : each.remembered.handle.afterSeq())
+                .arrays(connection));
+        String insert = "WITH w AS (" + INSERT + messages.source(dialect) + WITH_REQUESTS;
+        return dialect.query(connection, insert, row -> row.getLong(1), values.toArray());
+    }
+
+    private List<Long> insertOnMySql(Connection connection, List<Row> rows, List<PendingInsert> batch)
+            throws SQLException {
+        List<Long> seqs = insert(connection, rows);
+        Map<SentId, FirstSend> receipts = new LinkedHashMap<>();
         for (int i = 0; i < batch.size(); i++) {
             Remembered remembered = batch.get(i).remembered;
             if (remembered != null) {
-                receipts.put(remembered.request, remembered.receipt.apply(seqs.get(i)));
+                long seq = seqs.get(i);
+                Optional<String> handle = Optional.of(seq + remembered.handle.afterSeq());
+                receipts.put(remembered.request, new FirstSend(remembered.handle.partition(), seq, handle));
             }
         }
-        if (isRepeat) {
-            rows.failIfHeld(connection, receipts.keySet().iterator().next());
-        }
-        rows.addAll(connection, receipts);
+        new SentRows(dialect).addAll(connection, receipts);
         return seqs;
     }
 
-    private List<Long> find(Connection connection, List<PendingInsert> batch) throws SQLException {
+    private List<Long> find(Connection connection, List<Row> batch) throws SQLException {
         List<Long> seqs = new ArrayList<>();
         String select = "SELECT seq FROM tern_waiting WHERE due = ? AND id = ? AND part = ? AND sent_at = ?";
-        for (PendingInsert each : batch) {
+        for (Row each : batch) {
             NewMessage message = each.message();
             Optional<Long> seq =
                     dialect.number(connection, select, each.dueMs(), message.id(), each.part(), message.sentMs());
@@ -158,22 +181,24 @@ public final class WaitingMessages {
         return seqs;
     }
 
-    private List<Long> insert(Connection connection, List<PendingInsert> batch) throws SQLException {
-        String text = "INSERT INTO tern_waiting (part, due, half, id, sent_at, props, body, asked) VALUES "
-                + String.join(", ", Collections.nCopies(batch.size(), "(?, ?, ?, ?, ?, ?, ?, ?)"));
-        try (PreparedStatement statement = connection.prepareStatement(dialect.sql(text), new String[] {"seq"})) {
-            int index = 0;
-            for (PendingInsert each : batch) {
-                statement.setInt(index + 1, each.part());
-                statement.setLong(index + 2, each.dueMs());
-                statement.setString(index + 3, each.half().orElse(null));
-                statement.setString(index + 4, each.message().id());
-                statement.setLong(index + 5, each.message().sentMs());
-                statement.setString(index + 6, each.message().props());
-                statement.setBytes(index + 7, each.message().body());
-                statement.setInt(index + 8, column(each.route()));
-                index += COLUMNS;
-            }
+    private BulkRows<Row> bulk(List<Row> rows) {
+        return new BulkRows<>(rows)
+                .ints(Row::part)
+                .longs(Row::dueMs)
+                .texts(Row::half)
+                .texts(row -> row.message.id())
+                .longs(row -> row.message.sentMs())
+                .texts(row -> row.message.props())
+                .bytes(row -> row.message.body())
+                .ints(row -> column(row.route));
+    }
+
+    /** Returns the keys of the new rows. */
+    List<Long> insert(Connection connection, List<Row> batch) throws SQLException {
+        BulkRows<Row> rows = bulk(batch);
+        String sql = dialect.sql(INSERT + rows.source(dialect));
+        try (PreparedStatement statement = connection.prepareStatement(sql, new String[] {"seq"})) {
+            Statements.bind(statement, rows.values(dialect, connection).toArray());
             statement.executeUpdate();
             List<Long> seqs = new ArrayList<>();
             try (ResultSet keys = statement.getGeneratedKeys()) {
@@ -192,7 +217,7 @@ public final class WaitingMessages {
      * the first key instead. This is harmless: later statements match on both the key and the message id, so they
      * correctly find no row.
      */
-    private List<Long> keysFrom(Connection connection, long first, List<PendingInsert> batch) throws SQLException {
+    private List<Long> keysFrom(Connection connection, long first, List<Row> batch) throws SQLException {
         String select = "SELECT id, seq FROM tern_waiting WHERE seq >= ? AND id IN (?" + ", ?".repeat(batch.size() - 1)
                 + ") ORDER BY seq";
         Map<String, Deque<Long>> seqs = new HashMap<>(); // applications may give several messages one id
@@ -253,7 +278,8 @@ public final class WaitingMessages {
     public JoinedRow joinDelayed(Connection connection, int part, long dueMs, NewMessage message, RouteMark route) {
         dialect.checkSize(List.of(message));
         try {
-            long seq = insertDelayed(connection, part, dueMs, message, route);
+            long seq = insert(connection, List.of(new Row(part, dueMs, null, message, route)))
+                    .get(0);
             long transaction = dialect.isMySql()
                     ? 0
                     : dialect.number(connection, "SELECT txid_current()").orElseThrow();
@@ -261,13 +287,6 @@ public final class WaitingMessages {
         } catch (SQLException e) {
             throw SqlFailures.of("sending within a transaction", e);
         }
-    }
-
-    /** Returns the new row's key. */
-    public long insertDelayed(Connection connection, int part, long dueMs, NewMessage message, RouteMark route)
-            throws SQLException {
-        var row = new PendingInsert(part, dueMs, Optional.empty(), message, route, null, new CompletableFuture<>());
-        return insert(connection, List.of(row)).get(0);
     }
 
     /** Commits a half message. Completes with false if it was already committed or rolled back. */

@@ -16,4 +16,9 @@ public record SentId(long high, long low, long windowMs) {
         ByteBuffer hash = ByteBuffer.wrap(NewMessage.digest(topic + " " + id));
         return new SentId(hash.getLong() >>> 1, hash.getLong() >>> 1, windowMs);
     }
+
+    /** Returns the id without its window, so that two ids of one row are equal. */
+    public SentId row() {
+        return windowMs == 0 ? this : new SentId(high, low, 0);
+    }
 }
