@@ -30,17 +30,22 @@ import io.ternmq.engine.Engine;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.jdbc.server.Queries;
 import io.ternmq.protocol.send.JobRequest;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.server.settings.ServerSetting;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -398,6 +403,119 @@ class KeyedJobsTest {
             assertThat(waiting).isNotDone();
             connection.rollback();
             assertThat(waiting.join().jobResult()).contains(REPLACED);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("databases")
+    void batchedCallsHaveTheResultsOfSingleOnes(Setup setup) {
+        TernMQ mq = PatientSends.of(queue(setup));
+        Engine engine = EngineMQ.engineOf(queue(setup));
+        List<List<?>> histories = new ArrayList<>();
+        for (boolean isBatched : List.of(false, true)) {
+            String name = topic + isBatched;
+            mq.admin().putTopic(name, 1, WINDOW);
+            Partition partition = engine.writable(name).join().get(0);
+            var random = new Random(1);
+            List<OutgoingMessage> calls = new ArrayList<>();
+            List<CompletableFuture<SendReceipt>> results = new ArrayList<>();
+            for (int i = 0; i < 200; i++) {
+                boolean isRetry = i > 0 && random.nextInt(8) == 0;
+                calls.add(isRetry ? calls.get(random.nextInt(i)) : randomCall(name, i, random));
+                results.add(engine.send(partition, calls.get(i)));
+                if (!isBatched || i % 50 == 49) {
+                    results.get(i).join();
+                }
+            }
+            List<JobResult> outcomes = results.stream()
+                    .map(result -> result.join().jobResult().orElseThrow())
+                    .toList();
+            assertThat(outcomes).contains(ADDED, REPLACED, SKIPPED, CANCELLED, NOT_PENDING);
+            histories.add(outcomes);
+            histories.add(mq.admin().delayed(name).next(100).stream()
+                    .map(entry -> entry.message().text())
+                    .sorted()
+                    .toList());
+        }
+        assertThat(histories.subList(2, 4)).isEqualTo(histories.subList(0, 2));
+    }
+
+    private OutgoingMessage randomCall(String name, int number, Random random) {
+        JobRequest.Action action = JobRequest.Action.values()[random.nextInt(3)];
+        var request = new JobRequest(action, "doc" + random.nextInt(6), 0, "r" + number);
+        byte[] body = Integer.toString(number).getBytes(StandardCharsets.UTF_8);
+        return action == JobRequest.Action.CANCEL
+                ? OutgoingMessage.cancellation(name, request)
+                : new OutgoingMessage("id" + random.nextInt(2), later.toTopic(name), body).asJob(request);
+    }
+
+    private List<CompletableFuture<SendReceipt>> replaceAll(TernMQ mq, IntStream keys) {
+        Producer patient = mq.producer().timeout(Waits.PATIENCE).attempts(20).open();
+        return keys.mapToObj(key -> patient.sendAsync(later.replacing("doc" + key)))
+                .toList();
+    }
+
+    private static List<JobResult> results(List<CompletableFuture<SendReceipt>> sends) {
+        return sends.stream().map(send -> send.join().jobResult().orElseThrow()).toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("databases")
+    void twoProcessesUseTheSameKeysInOppositeOrder(Setup setup) {
+        TernMQ mq = PatientSends.of(queue(setup));
+        mq.admin().putTopic(topic, 1);
+        try (TernMQ other = TernMQ.at(url(setup)).set("prefix", "jobs_").open()) {
+            assertThat(PatientSends.of(other).cancel(topic, "doc0")).isEqualTo(NOT_PENDING);
+            List<CompletableFuture<SendReceipt>> sends = new ArrayList<>();
+            for (int round = 0; round < 3; round++) {
+                sends.addAll(replaceAll(mq, IntStream.range(0, 80)));
+                sends.addAll(replaceAll(other, IntStream.range(0, 80).map(key -> 79 - key)));
+            }
+
+            assertThat(results(sends)).containsOnly(ADDED, REPLACED).filteredOn(ADDED::equals).hasSize(80);
+            assertThat(pending(mq)).hasSize(80);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("databases")
+    void aHeldKeyDoesNotHoldTheRestOfItsBatch(Setup setup) throws SQLException {
+        TernMQ mq = PatientSends.of(queue(setup));
+        mq.send(later.replacing("doc20"));
+        try (Connection connection = DriverManager.getConnection(url(setup))) {
+            connection.setAutoCommit(false);
+            assertThat(mq.joining(connection).cancel(topic, "doc20")).isEqualTo(CANCELLED);
+            assertThat(send(mq.joining(connection), later.replacing("doc40"))).isEqualTo(ADDED);
+            var sends = new ArrayList<>(replaceAll(mq, IntStream.range(0, 60)));
+            var held = List.of(sends.remove(40), sends.remove(20));
+
+            assertThat(results(sends)).containsOnly(ADDED);
+            assertThat(held).noneMatch(CompletableFuture::isDone);
+            connection.commit();
+            assertThat(results(held)).containsExactly(REPLACED, ADDED);
+        }
+    }
+
+    @Test
+    void jobsShareATransactionButNotARejection() throws SQLException {
+        String url = url(Setup.POSTGRESQL);
+        try (TernMQ mq = TernMQ.at(url).set("prefix", "shared_").open();
+                Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement()) {
+            mq.admin().putTopic(topic, 1);
+            statement.execute("ALTER TABLE shared_waiting ADD CHECK (id <> 'rejected')");
+            var sends = new ArrayList<>(replaceAll(mq, IntStream.range(0, 200)));
+            var rejected = mq.producer()
+                    .timeout(Waits.PATIENCE)
+                    .attempts(1)
+                    .open()
+                    .sendAsync(later.id("rejected").replacing("other"));
+            sends.addAll(replaceAll(mq, IntStream.range(200, 400)));
+
+            assertThat(results(sends)).containsOnly(ADDED);
+            assertThatThrownBy(rejected::join).hasMessageContaining("violates check constraint");
+            assertThat(Queries.number(url, "SELECT count(DISTINCT xmin::text) FROM shared_waiting"))
+                    .isLessThan(400);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.send;
 
+import io.ternmq.BusyException;
 import io.ternmq.jdbc.message.PropertiesJson;
 import io.ternmq.jdbc.send.JobBatch.Job;
 import io.ternmq.jdbc.send.JobBatch.Row;
@@ -7,6 +8,7 @@ import io.ternmq.jdbc.sql.BulkRows;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.SentId;
+import io.ternmq.jdbc.sql.SqlFailures;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.send.JobOutcome;
@@ -94,7 +96,7 @@ public record JobRows(Dialect dialect, WaitingMessages waiting) {
 
     /**
      * Applies requests in their order, within the engine's own transaction. If another transaction uses one of the keys,
-     * this fails with a lock timeout or a duplicate key.
+     * this fails with a lock timeout or a {@link BusyException}.
      */
     List<Result> applyAll(Connection connection, List<Change> changes) throws SQLException {
         return apply(connection, new JobLocks.Batched(dialect, connection), changes);
@@ -179,7 +181,14 @@ public record JobRows(Dialect dialect, WaitingMessages waiting) {
         String replace = Stream.of("until", "no", "pos", "handle")
                 .map(column -> column + " = " + (dialect.isMySql() ? "VALUES(" + column + ")" : "EXCLUDED." + column))
                 .collect(Collectors.joining(", "));
-        write(dialect, connection, byIsStored.getOrDefault(false, List.of()), "");
+        try {
+            write(dialect, connection, byIsStored.getOrDefault(false, List.of()), "");
+        } catch (SQLException e) {
+            if (SqlFailures.isDuplicateKey(e)) {
+                throw new BusyException("job key: another transaction has just added it; try again", e);
+            }
+            throw e;
+        }
         write(dialect, connection, byIsStored.getOrDefault(true, List.of()), onConflict(dialect) + replace);
     }
 

@@ -174,7 +174,7 @@ public final class JobSends {
         } catch (SQLException e) {
             // The database may have rejected only one of the requests, which must not fail the others.
             boolean splits = changes.size() > 1 && !SqlFailures.mayHaveCommitted(e) && !SqlFailures.endsConnection(e);
-            if (splits || SqlFailures.isLocked(e) || SqlFailures.isDuplicateKey(e)) {
+            if (splits || SqlFailures.isLocked(e)) {
                 throw locked(changes.get(0));
             }
             throw e;

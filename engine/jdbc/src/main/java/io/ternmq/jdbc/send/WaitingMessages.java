@@ -278,8 +278,7 @@ public final class WaitingMessages {
     public JoinedRow joinDelayed(Connection connection, int part, long dueMs, NewMessage message, RouteMark route) {
         dialect.checkSize(List.of(message));
         try {
-            long seq = insert(connection, List.of(new Row(part, dueMs, null, message, route)))
-                    .get(0);
+            long seq = insertDelayed(connection, part, dueMs, message, route);
             long transaction = dialect.isMySql()
                     ? 0
                     : dialect.number(connection, "SELECT txid_current()").orElseThrow();
@@ -287,6 +286,13 @@ public final class WaitingMessages {
         } catch (SQLException e) {
             throw SqlFailures.of("sending within a transaction", e);
         }
+    }
+
+    /** Returns the new row's key. */
+    public long insertDelayed(Connection connection, int part, long dueMs, NewMessage message, RouteMark route)
+            throws SQLException {
+        return insert(connection, List.of(new Row(part, dueMs, null, message, route)))
+                .get(0);
     }
 
     /** Commits a half message. Completes with false if it was already committed or rolled back. */
