@@ -17,9 +17,14 @@ public final class OrderingKey {
 
     public static String of(int sysFlag, DirectBuffer properties, int index, int length) {
         if ((sysFlag & SysFlag.ORDERED_BY_KEY) == 0) {
-            String explicit = MessageProperties.find(properties, index, length, PropertyNames.SHARDING_KEY);
-            if (explicit != null
-                    || MessageProperties.find(properties, index, length, PropertyNames.ORDERED_BY_KEY) == null) {
+            PropertyScanner scanner = new PropertyScanner().wrap(properties, index, length);
+            String explicit = null;
+            boolean isMarked = false;
+            while (scanner.next()) {
+                explicit = scanner.nameIs(PropertyNames.SHARDING_KEY) ? scanner.value() : explicit;
+                isMarked |= scanner.nameIs(PropertyNames.ORDERED_BY_KEY);
+            }
+            if (explicit != null || !isMarked) {
                 return Objects.requireNonNullElse(explicit, "");
             }
         }

@@ -58,7 +58,10 @@ final class FairReadAhead {
     private boolean scansOldest;
     private long scanCredit;
 
-    /** A crowded window admits one message for each delivery, so that it moves although refills keep it busy. */
+    /**
+     * A crowded window admits one message for each delivery, so that it moves although refills keep it busy. Without
+     * parked keys it waits for acknowledgements instead, because a full window would park keys that flood nothing.
+     */
     private int admissionCredit;
 
     /** The messages of one {@linkplain DeliveryKeys#backlogKey backlog key} in the window. */
@@ -160,8 +163,9 @@ final class FairReadAhead {
     }
 
     private boolean hasRoom(int freeCount) {
+        boolean hasCredit = admissionCredit > 0 && !parked.isEmpty();
         return freeCount > 0
-                && (isDry || admissionCredit > 0 || waitingCount < (isSlow ? SLOW_FILL_RATIO : 1) * freeCount);
+                && (isDry || hasCredit || waitingCount < (isSlow ? SLOW_FILL_RATIO : 1) * freeCount);
     }
 
     /** Returns whether the key's next new message should be parked. */

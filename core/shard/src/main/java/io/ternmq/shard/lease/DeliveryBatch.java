@@ -5,7 +5,6 @@ import io.ternmq.protocol.receive.LeasedMessages;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +35,7 @@ final class DeliveryBatch {
      */
     record OfQueue(QueueLeases queue, List<MessageLease> leases, List<LeaseRange> ranges) {
         LeasedMessages toLeasedMessages() {
-            leases.sort(Comparator.comparingLong(MessageLease::offset));
+            leases.sort((one, other) -> Long.compare(one.offset(), other.offset()));
             int count = leases.size();
             for (LeaseRange range : ranges) {
                 count += range.count();
