@@ -472,7 +472,10 @@ class KeyedJobsTest {
                 sends.addAll(replaceAll(other, IntStream.range(0, 80).map(key -> 79 - key)));
             }
 
-            assertThat(results(sends)).containsOnly(ADDED, REPLACED).filteredOn(ADDED::equals).hasSize(80);
+            assertThat(results(sends))
+                    .containsOnly(ADDED, REPLACED)
+                    .filteredOn(ADDED::equals)
+                    .hasSize(80);
             assertThat(pending(mq)).hasSize(80);
         }
     }

@@ -164,8 +164,7 @@ final class FairReadAhead {
 
     private boolean hasRoom(int freeCount) {
         boolean hasCredit = admissionCredit > 0 && !parked.isEmpty();
-        return freeCount > 0
-                && (isDry || hasCredit || waitingCount < (isSlow ? SLOW_FILL_RATIO : 1) * freeCount);
+        return freeCount > 0 && (isDry || hasCredit || waitingCount < (isSlow ? SLOW_FILL_RATIO : 1) * freeCount);
     }
 
     /** Returns whether the key's next new message should be parked. */
