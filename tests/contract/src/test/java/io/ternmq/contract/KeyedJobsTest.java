@@ -441,7 +441,8 @@ class KeyedJobsTest {
     }
 
     private OutgoingMessage randomCall(String name, int number, Random random) {
-        JobRequest.Action action = JobRequest.Action.values()[random.nextInt(3)];
+        List<JobRequest.Action> actions = List.of(JobRequest.Action.values());
+        JobRequest.Action action = actions.get(random.nextInt(actions.size()));
         var request = new JobRequest(action, "doc" + random.nextInt(6), 0, "r" + number);
         byte[] body = Integer.toString(number).getBytes(StandardCharsets.UTF_8);
         return action == JobRequest.Action.CANCEL
