@@ -42,6 +42,7 @@ import io.ternmq.log.recovery.RecoveryReport;
 import io.ternmq.log.segment.DiskSpace;
 import io.ternmq.log.segment.DiskSpaceGuard;
 import io.ternmq.log.segment.FlushedPositionFile;
+import io.ternmq.log.segment.LogCache;
 import io.ternmq.log.segment.LogFlusher;
 import io.ternmq.log.segment.PublishedBounds;
 import io.ternmq.log.segment.ReplicaDisks;
@@ -246,6 +247,10 @@ public final class CommitLog implements AutoCloseable {
             maintenance.add(new SegmentDeletion(files, listener));
             maintenance.add(new IndexUpkeep(indexes, checkpoints));
             maintenance.add(scrubber);
+            maintenance.add(nowMs -> {
+                files.cache().trim(nowMs);
+                return false;
+            });
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
@@ -950,6 +955,10 @@ public final class CommitLog implements AutoCloseable {
     /** Returns the message reader, which any engine thread may use. */
     public LogReader reader() {
         return reader;
+    }
+
+    public LogCache cache() {
+        return files.cache();
     }
 
     public EntryReader entryReader() {

@@ -55,9 +55,8 @@ final class EntryLocator {
         int stepBytes = STEP_BYTES_MIN;
         while (before > lowest) {
             long from = Math.max(lowest, before - stepBytes);
-            long inMemoryFrom = files.recent().begin();
-            if (scratch.isForEventLoop() && inMemoryFrom < before) {
-                from = Math.max(from, inMemoryFrom);
+            if (scratch.isForEventLoop()) {
+                from = Math.min(files.cache().cachedFrom(from, before), before - 1);
             }
             long header = lastHeader(segment, from, before, scratch);
             if (header >= 0 && load(segment, header, limit, scratch)) {

@@ -29,7 +29,8 @@ import org.agrona.collections.MutableLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads published messages directly from the segments and verifies each one's checksum, stored position and structure.
+ * Reads published messages from the cache or the segments. It verifies each one's stored position and structure, and the
+ * checksum of what comes from a file.
  * Corrupt messages are counted, reported once and skipped. Usable from any engine thread with its own
  * {@link ReadScratch}, but never from an application thread: an interrupt would close the files for all readers.
  */
@@ -78,7 +79,7 @@ public final class LogReader {
     public boolean isInMemory(int queueNo, long offset, IndexEntries first) {
         return indexes.queues().copyUncommitted(queueNo, offset, 1, first) > 0
                 && offset >= indexes.queues().movedEnd(queueNo) // a moved message may precede older positions
-                && files.recent().offers(first.isHole(0) ? first.position(0) : first.recordPosition(0));
+                && files.cache().offers(first.isHole(0) ? first.position(0) : first.recordPosition(0));
     }
 
     /**
@@ -315,6 +316,7 @@ public final class LogReader {
             return ReadStatus.NONE;
         }
         try {
+            span.expect(entries.offset(i));
             int index = span.readOne(position, size, entries.crc(i));
             if (index == SpanReader.UNREADABLE) {
                 long unused = span.acquire(position);

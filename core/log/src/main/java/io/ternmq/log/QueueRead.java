@@ -286,6 +286,7 @@ final class QueueRead {
                     ? spans.readBatchedProperties(position, entries.indexedSize(i), entries.crc(i))
                     : spans.readBatched(position, entries.indexedSize(i), entries.crc(i));
         }
+        spans.expect(entries.offset(i));
         if (!oneByOne) {
             return spans.indexOf(position, entries.indexedSize(i), entries.crc(i));
         }

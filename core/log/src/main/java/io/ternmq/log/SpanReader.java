@@ -4,6 +4,7 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
 
 import io.ternmq.log.entry.DeltaExpander;
 import io.ternmq.log.fault.CorruptionTracker;
+import io.ternmq.log.fault.NotInMemoryException;
 import io.ternmq.log.index.IndexedSize;
 import io.ternmq.log.segment.PublishedBounds;
 import io.ternmq.log.segment.Segment;
@@ -23,8 +24,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a contiguous span of a segment into the scratch buffer, verifies its records and expands its deltas and
- * batches. A record's size is an {@link IndexedSize}. Not thread-safe.
+ * Reads a contiguous span of a segment, from the cache or the file, into the scratch buffer. Verifies its records and
+ * expands its deltas and batches. A record's size is an {@link IndexedSize}. Not thread-safe.
  */
 final class SpanReader {
     /** The record failed verification; already reported. */
@@ -45,6 +46,11 @@ final class SpanReader {
     private int requestedBytes;
     /** Set when no file contains the span. Recovery has already reported the missing file. */
     private boolean missing;
+
+    /** Set when the span is from the cache, whose bytes are intact. */
+    private boolean isCached;
+
+    private long expectedOffset = -1;
 
     private @Nullable IOException problem;
     /** Set when the read error is in the base of a delta, and not in the record itself. */
@@ -109,7 +115,9 @@ final class SpanReader {
             return true;
         }
         try {
-            spanBytes = files.read(segment, scratch.cleared(bytes), begin, scratch.isForEventLoop());
+            ByteBuffer span = scratch.cleared(bytes);
+            isCached = files.cache().read(span, begin);
+            spanBytes = isCached ? bytes : readFile(segment, span, begin);
             return true;
         } catch (IOException e) {
             problem = e;
@@ -118,6 +126,22 @@ final class SpanReader {
         } finally {
             segment.release();
         }
+    }
+
+    private int readFile(Segment segment, ByteBuffer dst, long position) throws IOException {
+        if (scratch.isForEventLoop()) {
+            throw new NotInMemoryException(position);
+        }
+        files.cache().onMiss();
+        return segment.file().read(dst, position - segment.begin());
+    }
+
+    /**
+     * Names the queue offset of the next single record. The index's checksum also proves that its entry points to the
+     * right record. For a cached record, the offset proves that instead.
+     */
+    void expect(long offset) {
+        expectedOffset = offset;
     }
 
     /**
@@ -210,18 +234,27 @@ final class SpanReader {
         try {
             int bytes = space.capacity();
             var stored = new MessageRecord().wrap(new UnsafeBuffer(space), 0, bytes);
-            boolean isValid = files.read(segment, space, position, scratch.isForEventLoop()) == bytes
-                    && stored.isBatch()
-                    && stored.totalSize() == bytes
-                    && stored.position() == position
+            if (files.cache().read(space, position)) {
+                return isBatchAt(stored, position) ? stored : null;
+            }
+            boolean isValid = readFile(segment, space, position) == bytes
+                    && isBatchAt(stored, position)
                     && stored.bodyCrc()
                             == scratch.checksumOf(space, StoredBatch.CHECKED_FROM, bytes - StoredBatch.CHECKED_FROM);
-            return isValid ? stored : null;
+            if (!isValid) {
+                return null;
+            }
+            files.cache().onVerified(position, space.clear());
+            return stored;
         } catch (IOException e) {
             return null;
         } finally {
             segment.release();
         }
+    }
+
+    private static boolean isBatchAt(MessageRecord stored, long position) {
+        return stored.isBatch() && stored.totalSize() == stored.length() && stored.position() == position;
     }
 
     MessageRecord storedBatch(int index, int size) {
@@ -304,10 +337,24 @@ final class SpanReader {
     }
 
     private boolean isValid(int index, long position, int size, int crc) {
-        int bytes = IndexedSize.storedBytes(size);
-        if (index + bytes > spanBytes || !matchesChecksum(index, size, crc)) {
+        if (index + IndexedSize.storedBytes(size) > spanBytes) {
             return false;
         }
+        return (isCached && isWellFormed(index, position, size) && isExpected(index, size))
+                || (matchesChecksum(index, size, crc) && isWellFormed(index, position, size));
+    }
+
+    private boolean isExpected(int index, int size) {
+        if (IndexedSize.isBatched(size)) {
+            return storedBatch(index, size).isBatch(); // the index has no checksum of a batch
+        }
+        return IndexedSize.isDelta(size)
+                ? scratch.deltas().hasOffset(expectedOffset)
+                : scratch.view().getLong(index + MessageRecordLayout.QUEUE_OFFSET, BIG_ENDIAN) == expectedOffset;
+    }
+
+    private boolean isWellFormed(int index, long position, int size) {
+        int bytes = IndexedSize.storedBytes(size);
         DirectBuffer span = scratch.view();
         return IndexedSize.isDelta(size)
                 ? scratch.deltas().select(span, index, index + bytes, position)
@@ -370,10 +417,9 @@ final class SpanReader {
         }
         try {
             DeltaExpander deltas = scratch.deltas();
-            return deltas.loadBase((dst, at) -> files.read(segment, dst, at, scratch.isForEventLoop()), segment.begin())
-                            && deltas.hasBase()
-                    ? 0
-                    : CORRUPT;
+            DeltaExpander.SegmentBytes bytes =
+                    (dst, at) -> files.cache().read(dst, at) ? dst.position() : readFile(segment, dst, at);
+            return deltas.loadBase(bytes, segment.begin()) && deltas.hasBase() ? 0 : CORRUPT;
         } catch (IOException e) {
             problem = e;
             isBaseUnreadable = true;

@@ -13,6 +13,7 @@ import io.ternmq.log.index.QueueIndex;
 import io.ternmq.log.key.KeyIndex;
 import io.ternmq.log.recovery.RecoveryReport;
 import io.ternmq.log.segment.DiskSpace;
+import io.ternmq.log.segment.LogCache;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.protocol.access.Quotas;
 import io.ternmq.protocol.attribute.TopicRetention;
@@ -352,6 +353,11 @@ public final class Shard implements AutoCloseable {
     /** Returns a snapshot of the shard's statistics. Thread-safe. */
     public ShardStats stats() {
         return loop.stats();
+    }
+
+    /** Thread-safe. */
+    public LogCache.Stats cacheStats() {
+        return log.cache().stats();
     }
 
     /** Returns the mailbox capacity, in commands. Thread-safe. */

@@ -93,6 +93,7 @@ public final class ShardLog implements AutoCloseable {
                 recentSends,
                 settings.memory().open(clock));
         opened.chargeState();
+        log.cache().limitTo(settings.memory()::cacheBytes);
         return opened;
     }
 

@@ -51,6 +51,11 @@ public final class MemoryBudget {
      */
     private static final int HEAP_PERCENT = 60;
 
+    /** The most that the caches of all shards' logs take together, as a part of the budget and in bytes. */
+    private static final int CACHE_PERCENT = 5;
+
+    private static final long CACHE_BYTES_MAX = 32 << 20;
+
     private static final MemoryUse[] USES = MemoryUse.values();
 
     /**
@@ -137,6 +142,15 @@ public final class MemoryBudget {
     /** Returns the number of open shards, at least 1. */
     public int shardCount() {
         return Math.max(1, accounts.size() - (nodeAccount == null ? 0 : 1));
+    }
+
+    /**
+     * Returns how much the cache of one shard's log may take now. The caches live on what the categories leave unused, so
+     * they never cause a rejection.
+     */
+    public long cacheBytes() {
+        long bytesMax = Math.min(CACHE_BYTES_MAX, sizeBytes / PERCENT * CACHE_PERCENT);
+        return Math.max(0, Math.min(bytesMax, unusedBytes(false))) / shardCount();
     }
 
     public OutboundMemory outbound() {

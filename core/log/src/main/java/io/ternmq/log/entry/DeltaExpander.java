@@ -29,6 +29,7 @@ public final class DeltaExpander {
 
     private long loadedPosition = NO_BASE;
     private int loadedChecksum;
+    private long loadedOffset;
     private long basePosition;
     private int baseChecksum;
 
@@ -75,6 +76,7 @@ public final class DeltaExpander {
         }
         loadedPosition = basePosition;
         loadedChecksum = base.checksum();
+        loadedOffset = buffer.getLong(index + MessageRecordLayout.QUEUE_OFFSET, BIG_ENDIAN);
         return true;
     }
 
@@ -89,6 +91,11 @@ public final class DeltaExpander {
         return basePosition >= segmentBegin
                 && segment.read(baseBytes.clear().limit(bytes), basePosition) == bytes
                 && loadBase(baseView, 0);
+    }
+
+    /** Returns whether the delta's base is loaded, and the delta has this queue offset. */
+    public boolean hasOffset(long offset) {
+        return hasBase() && loadedOffset + delta.offsetDelta() == offset;
     }
 
     public DeltaRecord delta() {

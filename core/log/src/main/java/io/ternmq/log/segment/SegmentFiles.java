@@ -23,7 +23,7 @@ public final class SegmentFiles implements AutoCloseable {
     private final LogDirectory directory;
     private final int segmentBytes;
     private final SpareSegment spare;
-    private final RecentBytes recent = new RecentBytes();
+    private final LogCache cache = new LogCache();
     private final List<Segment> retired = new ArrayList<>();
 
     /** Copy-on-write. */
@@ -57,22 +57,22 @@ public final class SegmentFiles implements AutoCloseable {
         return spare;
     }
 
-    public RecentBytes recent() {
-        return recent;
+    public LogCache cache() {
+        return cache;
     }
 
     /**
      * Reads from an acquired segment, like {@link StorageFile#read}.
      *
-     * @param isForEventLoop whether to read only the {@link #recent} bytes
-     * @throws NotInMemoryException if those lack the range
+     * @param isForEventLoop whether to read only from the {@link #cache}; otherwise, only from the file
+     * @throws NotInMemoryException if the cache lacks the range
      */
     public int read(Segment segment, ByteBuffer dst, long position, boolean isForEventLoop) throws IOException {
         if (!isForEventLoop) {
             return segment.file().read(dst, position - segment.begin());
         }
         int bytes = dst.remaining();
-        if (!recent.read(dst, position)) {
+        if (!cache.read(dst, position)) {
             throw new NotInMemoryException(position);
         }
         return bytes;
@@ -122,7 +122,7 @@ public final class SegmentFiles implements AutoCloseable {
             ByteBuffer run = entries.range(begin, end);
             int index = run.position();
             active.append(run);
-            recent.append(active.end() - (end - begin), run, index, end - begin);
+            cache.onWritten(active.end() - (end - begin), run, index, end - begin);
             writtenPosition = active.end();
         }
     }

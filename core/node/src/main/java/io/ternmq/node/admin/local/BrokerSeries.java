@@ -66,6 +66,7 @@ record BrokerSeries(Broker broker) {
         waiting(metrics, adminService.serverStats().waiting());
         transactions(metrics, adminService.serverStats());
         storage(metrics, adminService.serverStats().stats());
+        cache(metrics);
         topicSizes(metrics, adminService.topics().queueBytes(topic -> true));
         replicas(metrics, broker.replicas());
         followerReads(metrics, broker.followerReads().servedCounts());
@@ -316,6 +317,15 @@ record BrokerSeries(Broker broker) {
                 .value(space.graceBytes());
         metrics.gauge("ternmq_index_bytes", "Size of the indexes and checkpoints")
                 .value(broker.shard().indexBytes());
+    }
+
+    private void cache(MetricFamilies metrics) {
+        var stats = broker.shard().cacheStats();
+        metrics.counter("ternmq_log_cache_hits", "Reads of records that the log's cache has served")
+                .value(stats.hitCount());
+        metrics.counter("ternmq_log_cache_misses", "Reads of records that needed a file")
+                .value(stats.missCount());
+        metrics.gauge("ternmq_log_cache_bytes", "Size of the log's cache").value(stats.sizeBytes());
     }
 
     private static void topicSizes(MetricFamilies metrics, Map<String, List<Long>> queueBytes) {
