@@ -29,10 +29,10 @@ import org.agrona.collections.MutableLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads published messages from the cache or the segments. It verifies each one's stored position and structure, and the
- * checksum of what comes from a file.
- * Corrupt messages are counted, reported once and skipped. Usable from any engine thread with its own
- * {@link ReadScratch}, but never from an application thread: an interrupt would close the files for all readers.
+ * Reads published messages from the cache or the segments. It verifies each one's stored position and structure, and
+ * the checksum of what comes from a file. Corrupt messages are counted, reported once and skipped. Usable from any engine
+ * thread with its own {@link ReadScratch}, but never from an application thread: an interrupt would close the files for
+ * all readers.
  */
 public final class LogReader {
     /**
@@ -72,7 +72,7 @@ public final class LogReader {
     }
 
     /**
-     * Returns whether a queue can be read from an offset on without the disk, with {@link ReadScratch#forEventLoop}.
+     * Returns whether a queue can probably be read from an offset on without the disk, with {@link ReadScratch#forEventLoop}.
      *
      * @param first receives the offset's index entry
      */

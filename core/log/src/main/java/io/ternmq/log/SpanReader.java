@@ -50,7 +50,7 @@ final class SpanReader {
     /** Set when the span is from the cache, whose bytes are intact. */
     private boolean isCached;
 
-    private long expectedOffset = -1;
+    private long expectedOffset = Long.MIN_VALUE;
 
     private @Nullable IOException problem;
     /** Set when the read error is in the base of a delta, and not in the record itself. */

@@ -302,6 +302,9 @@ final class QueueReads<M extends TailedMessage> {
         private long nextOffset;
         private boolean isComplete;
 
+        /** Whether the last read has reached the queue's end. The watch reports every later message. */
+        private boolean isAtEnd;
+
         Run(TailedTopic topic, int queueId, long offset, long firstPosition) {
             this.topic = topic;
             this.queueId = queueId;
@@ -415,7 +418,10 @@ final class QueueReads<M extends TailedMessage> {
             boolean hasAdvanced = result.nextOffset() > run.nextOffset;
             run.nextOffset = result.nextOffset();
             if (hasAdvanced || run.isComplete) {
-                run.isComplete |= index.copy(run.queueNo, run.nextOffset, 1, entry) == 0 || entry.position(0) >= end;
+                run.isAtEnd = run.nextOffset >= result.highWatermark();
+                run.isComplete |= run.isAtEnd
+                        || index.copy(run.queueNo, run.nextOffset, 1, entry) == 0
+                        || entry.position(0) >= end;
                 read();
             } else if (result.kind() == OffsetReadResult.Kind.PASSED_OVER) {
                 context.later(BUSY_RETRY_MS, this::read);
@@ -457,7 +463,9 @@ final class QueueReads<M extends TailedMessage> {
                     run.topic.offset(run.queueId, offset);
                     onAdvanced.accept(run.queueNo);
                 }
-                readable.add(run.queueNo);
+                if (!run.isAtEnd || offset != run.nextOffset) {
+                    readable.add(run.queueNo);
+                }
             }
             end();
         }

@@ -16,6 +16,19 @@ class MemoryBudgetTest {
     private final MemoryBudget budget = new MemoryBudget(SIZE_BYTES);
     private final MemoryAccount account = budget.open(() -> 0);
 
+    @Test
+    void theCachesOfAllShardsShareWhatIsUnused() {
+        assertThat(budget.cacheBytes()).isEqualTo(5_000);
+        try (MemoryAccount second = budget.open(() -> 0)) {
+            assertThat(budget.cacheBytes()).isEqualTo(2_500);
+            second.charge(MemoryUse.METADATA, 94_000);
+            assertThat(budget.cacheBytes()).isEqualTo(500);
+            second.charge(MemoryUse.REQUESTS, 10_000);
+            assertThat(budget.cacheBytes()).isZero();
+        }
+        assertThat(new MemoryBudget(1L << 40).cacheBytes()).isEqualTo(32 << 20);
+    }
+
     @ParameterizedTest
     @EnumSource(value = MemoryUse.class, names = "BORROWED", mode = EnumSource.Mode.EXCLUDE)
     void oneUseCannotTakeWhatIsReservedForTheOthers(MemoryUse greedy) {

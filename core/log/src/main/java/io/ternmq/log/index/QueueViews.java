@@ -289,8 +289,7 @@ final class QueueViews {
             while (true) {
                 int version = chunk.stableVersion(row);
                 long end = chunk.end(row);
-                long risingFrom = Math.min(end, Math.max(chunk.minHint(row), chunk.ascendingFrom(row)));
-                long found = firstAtOrAfter(chunk, row, risingFrom, end, position);
+                long found = endBefore(chunk, row, end, position);
                 if (chunk.validate(row, version)) {
                     return found;
                 }
@@ -300,18 +299,21 @@ final class QueueViews {
         }
     }
 
-    /**
-     * Finds the offset after the last committed entry. Only a few entries at the end are uncommitted, so the search
-     * goes backwards from the end in doubling steps.
-     */
     private long maxOffset(RowChunk chunk, int row, long end) {
-        long committedPosition = bounds.committedPosition();
+        return endBefore(chunk, row, end, bounds.committedPosition());
+    }
+
+    /**
+     * Finds the offset after the last entry before a position. That is usually near the end, so the search goes backwards
+     * from there in doubling steps.
+     */
+    private long endBefore(RowChunk chunk, int row, long end, long position) {
         long low = Math.min(end, Math.max(chunk.minHint(row), chunk.ascendingFrom(row)));
         long high = end;
         for (long step = 1; high > low; step <<= 1) {
             long probe = Math.max(low, high - step);
-            if (positionAt(chunk, row, probe) < committedPosition) {
-                return firstAtOrAfter(chunk, row, probe + 1, high, committedPosition);
+            if (positionAt(chunk, row, probe) < position) {
+                return firstAtOrAfter(chunk, row, probe + 1, high, position);
             }
             high = probe;
         }

@@ -13,7 +13,7 @@ import java.util.Deque;
 final class BlockPool {
     static final int BLOCK_BYTES = 1 << 20;
 
-    private static final int FREE_MAX = 16;
+    private static final int FREE_MAX = 8;
     private static final long IDLE_MS_MAX = 2_000;
 
     private final Deque<ByteBuf> free = new ArrayDeque<>();
