@@ -29,9 +29,10 @@ import org.agrona.collections.MutableLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads published messages directly from the segments and verifies each one's checksum, stored position and structure.
- * Corrupt messages are counted, reported once and skipped. Usable from any engine thread with its own
- * {@link ReadScratch}, but never from an application thread: an interrupt would close the files for all readers.
+ * Reads published messages from the cache or the segments. It verifies each one's stored position and structure, and
+ * the checksum of what comes from a file. Corrupt messages are counted, reported once and skipped. Usable from any engine
+ * thread with its own {@link ReadScratch}, but never from an application thread: an interrupt would close the files for
+ * all readers.
  */
 public final class LogReader {
     /**
@@ -71,14 +72,14 @@ public final class LogReader {
     }
 
     /**
-     * Returns whether a queue can be read from an offset on without the disk, with {@link ReadScratch#forEventLoop}.
+     * Returns whether a queue can probably be read from an offset on without the disk, with {@link ReadScratch#forEventLoop}.
      *
      * @param first receives the offset's index entry
      */
     public boolean isInMemory(int queueNo, long offset, IndexEntries first) {
         return indexes.queues().copyUncommitted(queueNo, offset, 1, first) > 0
                 && offset >= indexes.queues().movedEnd(queueNo) // a moved message may precede older positions
-                && files.recent().offers(first.isHole(0) ? first.position(0) : first.recordPosition(0));
+                && files.cache().offers(first.isHole(0) ? first.position(0) : first.recordPosition(0));
     }
 
     /**
@@ -315,6 +316,7 @@ public final class LogReader {
             return ReadStatus.NONE;
         }
         try {
+            span.expect(entries.offset(i));
             int index = span.readOne(position, size, entries.crc(i));
             if (index == SpanReader.UNREADABLE) {
                 long unused = span.acquire(position);
