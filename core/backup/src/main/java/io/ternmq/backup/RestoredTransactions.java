@@ -92,7 +92,8 @@ final class RestoredTransactions {
                         id.number(),
                         id.startMs(),
                         id.updatedMs(),
-                        null));
+                        null,
+                        id.owner()));
     }
 
     private static List<ControlRecord> offsets(ShardLog opened, TransactionEnded commit) {

@@ -107,7 +107,8 @@ class TransactionRestoreTest {
                                 2,
                                 0,
                                 0,
-                                new TransactionalId.Open(id, Map.of(), Set.of(), 0)));
+                                new TransactionalId.Open(id, Map.of(), Set.of(), 0),
+                                "shop"));
                 position.set(decision.lastRecordPosition());
             });
             return position.get();

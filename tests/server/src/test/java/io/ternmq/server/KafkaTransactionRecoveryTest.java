@@ -11,6 +11,7 @@ import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.send.ProducerTransaction;
 import io.ternmq.protocol.send.TransactionalId;
+import io.ternmq.protocol.state.StateKey;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.participant.Participant;
@@ -141,6 +142,22 @@ class KafkaTransactionRecoveryTest {
         long offset = inShard(1, decision -> decision.progress().get(NAME, NAME, 0));
         assertThat(offset).isEqualTo(7);
         awaitInShard(0, decision -> decision.state().table().count(TransactionalId.STORED) == 0);
+    }
+
+    @Test
+    void anIdKeepsItsOwnerThroughARestart() throws Exception {
+        start();
+        try (Admin admin = Admin.create(settings());
+                var producer = producer()) {
+            begin(admin, producer);
+            producer.commitTransaction();
+        }
+        server.close();
+
+        start();
+        Map<StateKey<TransactionalId>, TransactionalId> ids =
+                inShard(0, decision -> decision.state().table().all(TransactionalId.STORED));
+        assertThat(ids.values()).extracting(TransactionalId::owner).containsExactly("127.0.0.1");
     }
 
     @Test

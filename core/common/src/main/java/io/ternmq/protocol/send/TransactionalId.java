@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param number of the latest transaction; 0 before the first
  * @param startMs of the latest transaction; -1 if the phase is {@link Phase#EMPTY}
  * @param open null unless a transaction is ongoing, or has yet to end in some shard
+ * @param owner the user, or without one the IP address, of the id's latest producer; null if a release before 0.5 has
+ *     written the state
  */
 public record TransactionalId(
         ProducerEpoch producer,
@@ -23,7 +25,8 @@ public record TransactionalId(
         long number,
         long startMs,
         long updatedMs,
-        @Nullable Open open) {
+        @Nullable Open open,
+        @Nullable String owner) {
 
     /** By transactional id, in the metadata shard. */
     public static final StateType<TransactionalId> STORED =
@@ -88,6 +91,6 @@ public record TransactionalId(
     }
 
     private TransactionalId with(Phase newPhase, @Nullable Open newOpen) {
-        return new TransactionalId(producer, previous, newPhase, timeoutMs, number, startMs, updatedMs, newOpen);
+        return new TransactionalId(producer, previous, newPhase, timeoutMs, number, startMs, updatedMs, newOpen, owner);
     }
 }

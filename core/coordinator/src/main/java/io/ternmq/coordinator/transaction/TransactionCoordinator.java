@@ -63,7 +63,8 @@ public final class TransactionCoordinator implements AutoCloseable {
     CompletableFuture<ProducerEpoch> init(Client client, TransactionRequest.InitProducer request) {
         authorize(client, request.id());
         limits.requireTimeout(request.timeoutMs());
-        return change(client, request.id(), machine -> machine.init(request.own(), request.timeoutMs()))
+        String owner = client.owner().party().name();
+        return change(client, request.id(), machine -> machine.init(request.own(), request.timeoutMs(), owner))
                 .thenComposeAsync(
                         state -> state.phase().isAbort()
                                 ? init(client, request)

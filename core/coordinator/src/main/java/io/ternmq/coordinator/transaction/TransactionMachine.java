@@ -38,10 +38,11 @@ final class TransactionMachine {
      * Starts a new incarnation. If a transaction is ongoing, it only aborts that, and must be repeated afterwards.
      *
      * @param own what the producer has been so far (KIP-360); null for a new one, which fences all others
+     * @param owner see {@link TransactionalId#owner}
      */
-    TransactionalId init(@Nullable ProducerEpoch own, int timeoutMs) {
+    TransactionalId init(@Nullable ProducerEpoch own, int timeoutMs, String owner) {
         if (stored == null) {
-            return empty(new ProducerEpoch(newProducerIds.getAsLong(), 0), own, timeoutMs, 0);
+            return empty(new ProducerEpoch(newProducerIds.getAsLong(), 0), own, timeoutMs, 0, owner);
         }
         boolean isRepeated = own != null && own.equals(stored.previous());
         if (own != null && !isRepeated && !own.equals(stored.producer())) {
@@ -53,12 +54,12 @@ final class TransactionMachine {
         } else if (isRepeated && stored.phase().isCommit()) {
             return stored; // the commit stays repeatable
         }
-        return empty(isRepeated ? stored.producer() : nextEpoch(), own, timeoutMs, stored.number());
+        return empty(isRepeated ? stored.producer() : nextEpoch(), own, timeoutMs, stored.number(), owner);
     }
 
     private TransactionalId empty(
-            ProducerEpoch producer, @Nullable ProducerEpoch previous, int timeoutMs, long number) {
-        return new TransactionalId(producer, previous, Phase.EMPTY, timeoutMs, number, -1, nowMs, null);
+            ProducerEpoch producer, @Nullable ProducerEpoch previous, int timeoutMs, long number, String owner) {
+        return new TransactionalId(producer, previous, Phase.EMPTY, timeoutMs, number, -1, nowMs, null, owner);
     }
 
     /** Checks that this is the id's current producer. */
@@ -106,7 +107,8 @@ final class TransactionMachine {
                 transaction.number(),
                 transaction.startMs(),
                 nowMs,
-                extended);
+                extended,
+                state.owner());
     }
 
     private static Set<Integer> union(Set<Integer> some, Set<Integer> others) {
@@ -171,7 +173,8 @@ final class TransactionMachine {
                 state.number(),
                 state.open() == null ? nowMs : state.startMs(),
                 nowMs,
-                state.open());
+                state.open(),
+                state.owner());
     }
 
     private ProducerEpoch nextEpoch() {

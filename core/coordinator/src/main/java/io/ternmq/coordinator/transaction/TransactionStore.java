@@ -6,6 +6,7 @@ import io.ternmq.admin.problem.Limits;
 import io.ternmq.coordinator.LeaderBarrier;
 import io.ternmq.node.LocalShard;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owners;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.TransactionalId;
@@ -42,9 +43,9 @@ final class TransactionStore {
     private final LocalShard shard;
     private final RollForward rollForward;
     private final IdRetention retention;
+    private final Owners idOwners = new Owners();
     private final Set<String> openIds = ConcurrentHashMap.newKeySet();
     private volatile Runnable openListener = () -> {};
-    private volatile @Nullable String largestApplication;
 
     /** The shard's own table, once a command has seen it. The catalog's copy has no transactional ids. */
     private volatile @Nullable StateTable table;
@@ -65,16 +66,9 @@ final class TransactionStore {
     }
 
     private Limit.Use idUse() {
-        String largest = largestApplication;
         StateTable rows = table;
         return new Limit.Use(
-                rows == null ? 0 : rows.count(TransactionalId.STORED),
-                retention.countMax("", null),
-                largest == null ? List.of() : List.of(largest));
-    }
-
-    void setLargestApplication(@Nullable String application) {
-        largestApplication = application;
+                rows == null ? 0 : rows.count(TransactionalId.STORED), retention.countMax(""), idOwners.largest());
     }
 
     CompletableFuture<TransactionalId> change(String id, Step step) {
@@ -132,12 +126,14 @@ final class TransactionStore {
 
     private void requireRoom(Decision decision, String id, @Nullable TransactionalId stored, TransactionalId next) {
         if (stored == null) {
-            TransactionLimits.requireAtMost(
-                    LimitKind.KAFKA_TRANSACTIONAL_IDS,
-                    TransactionError.POLICY_VIOLATION,
-                    "transactional ids with '" + id + "', of which a larger heap may allow more",
-                    decision.state().table().count(TransactionalId.STORED) + 1L,
-                    retention.countMax(id, largestApplication));
+            long count = decision.state().table().count(TransactionalId.STORED);
+            if (!retention.admits(idOwners, decision.owner(), id, count)) {
+                throw new TransactionRejection(
+                        TransactionError.POLICY_VIOLATION,
+                        "transactional ids with '" + id + "', of which a larger heap may allow more: " + (count + 1)
+                                + " (expected: at most " + retention.countMax(id) + ")",
+                        LimitKind.KAFKA_TRANSACTIONAL_IDS);
+            }
         } else if (stored.open() == null && next.open() != null) {
             TransactionLimits.requireAtMost(
                     LimitKind.KAFKA_OPEN_TRANSACTIONS,

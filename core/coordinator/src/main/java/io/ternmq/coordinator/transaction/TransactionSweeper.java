@@ -152,7 +152,6 @@ final class TransactionSweeper {
     private CompletableFuture<Boolean> expireIds(Map<String, TransactionalId> ids) {
         List<Map.Entry<String, TransactionalId>> idle =
                 retention.expired(ids, shard.broker().shard()::retentionAgeMs);
-        store.setLargestApplication(IdRetention.largestApplication(ids.keySet()));
         int due = idle.size();
         return all(IntStream.iterate(0, from -> from < due, from -> from + DELETIONS_PER_COMMAND)
                 .mapToObj(from -> idle.subList(from, Math.min(due, from + DELETIONS_PER_COMMAND)))

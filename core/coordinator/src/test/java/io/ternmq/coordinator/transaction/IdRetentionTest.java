@@ -2,11 +2,14 @@ package io.ternmq.coordinator.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.protocol.limit.Owner;
+import io.ternmq.protocol.limit.Owners;
 import io.ternmq.protocol.send.ProducerEpoch;
 import io.ternmq.protocol.send.TransactionalId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,9 +21,10 @@ class IdRetentionTest {
     private final IdRetention retention = new IdRetention(Duration.ofDays(7).toMillis(), 77_000_000, () -> 200_000);
 
     private final Map<String, TransactionalId> ids = new HashMap<>();
+    private final Owners owners = new Owners();
     private long nowMs;
 
-    private void commit(String id) {
+    private void commit(String user, String id, long number) {
         ids.put(
                 id,
                 new TransactionalId(
@@ -28,10 +32,21 @@ class IdRetentionTest {
                         null,
                         TransactionalId.Phase.COMPLETE_COMMIT,
                         1,
-                        1,
+                        number,
                         nowMs,
                         nowMs,
-                        null));
+                        null,
+                        user));
+    }
+
+    /** Kafka's producers derive their client id from the transactional id. */
+    private boolean create(String user, String id) {
+        var owner = new Owner(user, Owner.SERVER.address(), "producer-" + id);
+        boolean isAdmitted = retention.admits(owners, owner, id, ids.size());
+        if (isAdmitted) {
+            commit(user, id, 1);
+        }
+        return isAdmitted;
     }
 
     private void sweep() {
@@ -41,20 +56,20 @@ class IdRetentionTest {
     @ParameterizedTest
     @CsvSource({"10000, 6", "1000, 2"})
     void aSinkDisplacesOnlyItsOwnOldestIds(long intervalMs, int hours) {
-        commit("nightly-report");
-        commit("stopped-job-0-17");
+        commit("sink", "nightly-report", 30);
+        commit("stopped", "orders-8-17", 1);
         int checkpoint = 0;
         for (; nowMs < Duration.ofHours(hours).toMillis(); nowMs += intervalMs) {
             checkpoint++;
             for (int writer = 0; writer < 8; writer++) {
-                commit("orders-" + writer + "-" + checkpoint);
+                assertThat(create("sink", "orders-" + writer + "-" + checkpoint))
+                        .isTrue();
             }
             if (checkpoint % 500 == 0) {
-                assertThat(accepts("orders-0-" + checkpoint)).isTrue();
                 sweep();
             }
         }
-        assertThat(ids).containsKeys("nightly-report", "stopped-job-0-17", "orders-0-" + (checkpoint - 500));
+        assertThat(ids).containsKeys("nightly-report", "orders-8-17", "orders-0-" + (checkpoint - 500));
 
         nowMs += retention.retentionMs();
         sweep();
@@ -62,29 +77,36 @@ class IdRetentionTest {
     }
 
     @Test
-    void aJobThatReachesTheLimitLeavesRoomForOtherApplications() {
+    void aJobThatReachesTheLimitLeavesRoomForOtherUsersWhateverItsIdsAreCalled() {
+        var random = new Random(1);
         int count = 0;
-        for (; accepts("job-" + count); count += 500) {
-            for (int i = 0; i < 500; i++) {
-                commit("job-" + (count + i));
-            }
+        while (create("job", Long.toString(random.nextLong(1L << 47, 1L << 51), Character.MAX_RADIX))) {
+            count++;
         }
 
-        assertThat(count).isGreaterThan(15_000);
-        assertThat(accepts("payments")).isTrue();
-        assertThat(ids.size() + 1_000L).isLessThan(retention.countMax("payments", null));
+        assertThat(count).isBetween(15_000, 17_000);
+        assertThat(owners.largest()).containsExactly("job");
+        for (int i = 0; i < 300; i++) {
+            assertThat(create("shop", "payments-" + i)).isTrue();
+        }
+    }
+
+    @Test
+    void theReserveIsLimitedToo() {
+        int count = 0;
+        while (create("user-" + count, "payments-" + (100_000 + count))) {
+            count++;
+        }
+
+        assertThat(count).isBetween(16_000, 16_600);
     }
 
     @Test
     void aLargerHeapHoldsMoreIdsUnlessTheTableIsSmall() {
-        assertThat(new IdRetention(1, 2_400_000_000L, () -> 4_000_000).countMax("payments", null))
-                .isGreaterThan(500_000);
-        assertThat(new IdRetention(1, 2_400_000_000L, () -> 200_000).countMax("payments", null))
-                .isEqualTo(50_000);
-    }
-
-    private boolean accepts(String id) {
-        return ids.size() < retention.countMax(id, IdRetention.largestApplication(ids.keySet()));
+        assertThat(new IdRetention(1, 2_400_000_000L, () -> 4_000_000).countMax("payments"))
+                .isGreaterThan(450_000);
+        assertThat(new IdRetention(1, 2_400_000_000L, () -> 200_000).countMax("payments"))
+                .isEqualTo(45_000);
     }
 
     @Test

@@ -30,7 +30,7 @@ class TransactionMachineTest {
     }
 
     private ProducerEpoch init(ProducerEpoch own) {
-        return apply(machine -> machine.init(own, TIMEOUT_MS));
+        return apply(machine -> machine.init(own, TIMEOUT_MS, "shop"));
     }
 
     private ProducerEpoch add(ProducerEpoch producer, int shard) {
@@ -50,7 +50,7 @@ class TransactionMachineTest {
 
     private ProducerEpoch startAt(int epoch) {
         state = new TransactionalId(
-                new ProducerEpoch(nextProducerId++, epoch), null, Phase.EMPTY, TIMEOUT_MS, 0, -1, nowMs, null);
+                new ProducerEpoch(nextProducerId++, epoch), null, Phase.EMPTY, TIMEOUT_MS, 0, -1, nowMs, null, null);
         return state.producer();
     }
 
@@ -61,6 +61,17 @@ class TransactionMachineTest {
         assertThat(List.of(first.epoch(), second.epoch(), init(first).epoch())).containsExactly(0, 1, 1);
         init(null);
         assertRejected(TransactionError.PRODUCER_FENCED, () -> init(second));
+    }
+
+    @Test
+    void anIdBelongsToTheOwnerOfItsLatestProducer() {
+        startAt(0);
+        end(add(init(null), 1), true);
+        state = state.completed();
+        assertThat(state.owner()).isEqualTo("shop");
+
+        apply(machine -> machine.init(null, TIMEOUT_MS, "billing"));
+        assertThat(state.owner()).isEqualTo("billing");
     }
 
     @Test
