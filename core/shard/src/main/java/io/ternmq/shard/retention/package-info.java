@@ -5,9 +5,10 @@
  *   Expiry              deletes messages: it advances the first offsets of queues, by a record
  *     Survey (background)   counts each queue's retained bytes, and finds its expired messages
  *   SegmentReclaimer    returns the space
- *     SegmentCleaner        chooses the segment with the fewest live bytes
- *       DiskPressure            says how much copying the disks of a quorum justify
- *       Erasure                 names the segments whose deleted messages have a deadline
+ *     SegmentCleaner        frees one run of segments at a time
+ *       SegmentChooser          chooses the segment with the fewest live bytes
+ *         DiskPressure              says how much copying the disks of a quorum justify
+ *         Erasure                   names the segments whose deleted messages have a deadline
  *       Evacuation              copies what is live to the log's end, and then frees the segment
  *     TrimByAge             a shortcut while no topic needs Expiry: whole segments expire, oldest first
  * </pre>
