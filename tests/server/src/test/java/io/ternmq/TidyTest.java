@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -15,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Habits that only the source text shows, checked so that reviews can be about design. */
 class TidyTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent().getParent();
-    private static final List<Path> SOURCES = javaFiles(ROOT);
+    private static final List<Path> SOURCES = files(ROOT, ".java");
 
     // Put together here, so that this file does not find itself.
     private static final Pattern LATER = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X:)");
@@ -28,6 +30,9 @@ class TidyTest {
     private static final Pattern PUBLIC_TYPE = Pattern.compile(
             "^public (?:(?:static|final|abstract|sealed|non-sealed) )*(?:class|record|interface|@interface|enum) ",
             Pattern.MULTILINE);
+    private static final Pattern JAVA_IMPORT =
+            Pattern.compile("^import (?:static )?io\\.ternmq[a-z0-9.]*\\.([A-Z]\\w*)", Pattern.MULTILINE);
+    private static final Pattern SCRIPT_IMPORT = Pattern.compile("\\bfrom '(\\.[^']*\\.js)'");
     private static final Pattern DOCUMENTED = Pattern.compile("\\*/\\s*(?:@[^\\n]*\\s*)*$");
 
     @Test
@@ -83,6 +88,44 @@ class TidyTest {
                 .isEmpty();
     }
 
+    /** A class's simple name identifies it, as {@link #noTwoMainClassesShareAName} checks. */
+    @Test
+    void noTwoClassesImportEachOther() {
+        Map<String, List<String>> imports = new HashMap<>();
+        sources(TidyTest::isMain)
+                .filter(file -> !file.startsWith(ROOT.resolve("examples")))
+                .forEach(file -> imports.put(
+                        file.getFileName().toString().replace(".java", ""),
+                        imported(JAVA_IMPORT, file).toList()));
+        assertThat(mutual(imports)).isEmpty();
+    }
+
+    @Test
+    void noTwoScriptsOfTheConsoleImportEachOther() {
+        Map<Path, List<Path>> imports = new HashMap<>();
+        for (Path file : files(ROOT.resolve("console/ui/src/main"), ".js")) {
+            imports.put(
+                    file,
+                    imported(SCRIPT_IMPORT, file)
+                            .map(name -> file.resolveSibling(name).normalize())
+                            .toList());
+        }
+        assertThat(mutual(imports)).isEmpty();
+    }
+
+    private static Stream<String> imported(Pattern statement, Path file) {
+        return statement.matcher(text(file)).results().map(match -> match.group(1));
+    }
+
+    private static <F> Stream<String> mutual(Map<F, List<F>> imports) {
+        assertThat(imports.values()).anyMatch(imported -> imported.stream().anyMatch(imports::containsKey));
+        return imports.keySet().stream()
+                .flatMap(file -> imports.get(file).stream()
+                        .filter(other -> !other.equals(file)
+                                && imports.getOrDefault(other, List.of()).contains(file))
+                        .map(other -> file + " imports " + other));
+    }
+
     private static boolean isMain(Path file) {
         return file.toString().contains("/src/main/java/") && !file.endsWith("module-info.java");
     }
@@ -96,14 +139,14 @@ class TidyTest {
     }
 
     /** Does not enter {@code target}, where the tests of other modules delete files at the same time. */
-    private static List<Path> javaFiles(Path path) {
+    private static List<Path> files(Path path, String suffix) {
         if (!Files.isDirectory(path)) {
-            return path.toString().endsWith(".java") ? List.of(path) : List.of();
+            return path.toString().endsWith(suffix) ? List.of(path) : List.of();
         }
         try (Stream<Path> entries = Files.list(path)) {
             return entries.filter(entry -> !entry.endsWith("target"))
                     .filter(entry -> !entry.getFileName().toString().startsWith("."))
-                    .flatMap(entry -> javaFiles(entry).stream())
+                    .flatMap(entry -> files(entry, suffix).stream())
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

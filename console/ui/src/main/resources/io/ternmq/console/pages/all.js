@@ -1,4 +1,5 @@
 // The pages, with their paths, titles and components.
+import { h } from '../lib/vue.js';
 import { has, hasRole, session } from '../core/session.js';
 import { phrase } from '../core/text.js';
 import { Alerts } from './alerts.js';
@@ -23,7 +24,7 @@ import { Account, Users } from './users.js';
 
 /** `role` is the minimum role, by default reader; `needs` is a capability. A detail page shares the menu entry of its list. */
 const pages = [
-  { title: phrase('Overview'), path: [], role: 'application', show: Overview },
+  { title: phrase('Overview'), path: [], role: 'application', show: () => h(Overview, { pages: allowedPages().map((page) => page.path[0]) }) },
   { title: phrase('Topics'), path: ['topics'], role: 'application' },
   { title: phrase('Groups'), path: ['groups'], role: 'application' },
   { title: phrase('Dead letters'), path: ['dead-letters'], role: 'application', show: DeadLetters, count: (stats) => stats.deadLettersLeft, isBad: true },

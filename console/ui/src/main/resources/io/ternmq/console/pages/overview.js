@@ -12,12 +12,12 @@ import { say } from '../parts/dialog.js';
 import { Problems } from '../parts/problems.js';
 import { Storage } from '../parts/storage.js';
 import { table } from '../parts/table.js';
-import { allowedPages } from './all.js';
 
 const SPANS = { hour: 3600, day: 86400, month: 30 * 86400 };
 const ROWS = 8;
 
-export const Overview = defineComponent(() => {
+/** `pages` names the pages to which a problem may link. */
+export const Overview = defineComponent((props) => {
   const chosen = () => (route.query.span in SPANS ? route.query.span : 'hour');
   const isReader = hasRole('reader'); // other users see only their own problems, topics and groups
   const host = useLoaded(() => 0, (signal) => isReader && get('host', {}, signal), { every: 30000 });
@@ -44,7 +44,7 @@ export const Overview = defineComponent(() => {
     return [
       head(t('Overview'), null, isNew || !isReader || !has('history') ? null : segmented(t('Time range'),
         [['hour', t('1 h')], ['day', t('24 h')], ['month', t('30 d')]], chosen(), (value) => change({ span: value }, { isStep: false }))),
-      h(Problems, { problems: problems.value, pages: allowedPages().map((page) => page.path[0]) }),
+      h(Problems, { problems: problems.value, pages: props.pages }),
       isNew ? firstSteps() : [
         isReader && figures(now, host.data),
         isReader && has('history') && charts(history.data),
@@ -56,7 +56,7 @@ export const Overview = defineComponent(() => {
       ],
     ];
   };
-});
+}, { props: { pages: Array } });
 
 function figures(now, host) {
   if (!now) return h('div', { class: 'grid figures' }, [1, 2, 3, 4, 5].map(() => h('div', { class: 'card figure' }, [h('small', '\u00a0'), h('b', '–'), h('small', '\u00a0')])));

@@ -123,19 +123,19 @@ public final class OutboxRelay implements AutoCloseable {
             return false;
         }
         long beganNanos = nanoTime.getAsLong();
-        PageRelay.Result result = pages.relay(current.senders(), current.parts());
+        PageReader.Result result = pages.relay(current.senders(), current.parts());
         if (outage != null) {
             outage = null;
             LOG.info("The outbox is relayed again");
         }
-        if (result == PageRelay.Result.OUTDATED) {
+        if (result == PageReader.Result.OUTDATED) {
             assignment = null;
-        } else if (result == PageRelay.Result.IDLE) {
+        } else if (result == PageReader.Result.IDLE) {
             pacing.idle(nanoTime.getAsLong() - beganNanos);
-        } else if (result == PageRelay.Result.CAUGHT_UP) {
+        } else if (result == PageReader.Result.CAUGHT_UP) {
             pacing.caughtUp(nanoTime.getAsLong() - beganNanos);
         }
-        return result != PageRelay.Result.IDLE;
+        return result != PageReader.Result.IDLE;
     }
 
     private Assignment assignment() {

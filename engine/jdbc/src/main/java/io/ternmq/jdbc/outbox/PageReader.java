@@ -2,7 +2,6 @@ package io.ternmq.jdbc.outbox;
 
 import io.ternmq.jdbc.outbox.OutboxRows.Page;
 import io.ternmq.jdbc.outbox.OutboxRows.Row;
-import io.ternmq.jdbc.outbox.PageRelay.Result;
 import io.ternmq.jdbc.send.SendOrder;
 import io.ternmq.jdbc.sql.WaitingKey;
 import io.ternmq.jdbc.topic.JdbcPartition;
@@ -33,6 +32,15 @@ final class PageReader {
      * @param skipped the target's topics whose messages stay
      */
     record Selection(SenderList senders, List<JdbcPartition> parts, List<String> skipped) {}
+
+    enum Result {
+        IDLE,
+        BUSY,
+        /** The page has the last of the messages that are due. */
+        CAUGHT_UP,
+        /** The list of senders has changed, so the partitions may be too few to keep a key's order. */
+        OUTDATED
+    }
 
     record Read(Result result, List<Row> rows) {}
 

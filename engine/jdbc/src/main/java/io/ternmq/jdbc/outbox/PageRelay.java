@@ -4,6 +4,7 @@ import io.ternmq.TernMQ;
 import io.ternmq.jdbc.consume.DeadLetterCopy;
 import io.ternmq.jdbc.outbox.OutboxRows.Row;
 import io.ternmq.jdbc.outbox.PageReader.Read;
+import io.ternmq.jdbc.outbox.PageReader.Result;
 import io.ternmq.jdbc.outbox.PageReader.Selection;
 import io.ternmq.jdbc.outbox.RelayedRows.Relayed;
 import io.ternmq.jdbc.sql.Session;
@@ -60,15 +61,6 @@ final class PageRelay {
 
     /** A topic of the target that takes no messages now, although the server responds. */
     private record Waiting(String cause, long untilNanos) {}
-
-    enum Result {
-        IDLE,
-        BUSY,
-        /** It has relayed all messages that were due. */
-        CAUGHT_UP,
-        /** The list of senders has changed, so the partitions may be too few to keep a key's order. */
-        OUTDATED
-    }
 
     /** @param loginCheck throws if the target is unreachable, or rejects this instance */
     PageRelay(OutboxStore store, TernMQ target, Runnable loginCheck) {

@@ -17,7 +17,6 @@ import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
-import io.ternmq.http.call.RawJson;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.protocol.message.PropertyNames;
@@ -55,19 +54,6 @@ public final class DeadLetterResource {
                     dead.message().properties().get(PropertyNames.FAILURE),
                     dead.isRedriven(),
                     dead.message().broker());
-        }
-    }
-
-    /** Changes to a message that is resent; omitted properties stay unchanged. */
-    public record EditBody(
-            @Nullable String topic,
-            @Nullable RawJson body,
-            BodyText.@Nullable Encoding encoding,
-            @Nullable Map<String, String> properties) {
-        static final EditBody NOTHING = new EditBody(null, null, null, null);
-
-        MessageAdmin.Edit edit() {
-            return new MessageAdmin.Edit(topic, body == null ? null : BodyText.bytes(body, encoding), properties);
         }
     }
 

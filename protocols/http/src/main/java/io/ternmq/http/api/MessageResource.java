@@ -8,7 +8,6 @@ import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.SentMessage;
 import io.ternmq.admin.common.FirstItems;
-import io.ternmq.http.api.DeadLetterResource.EditBody;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.MessageJson;
