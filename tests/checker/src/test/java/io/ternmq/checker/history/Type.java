@@ -129,7 +129,10 @@ public enum Type {
     NO_QUORUM,
     /** The node stood for election in the shard whose number is the value. */
     ELECTION,
-    /** Another node has stood for election in the shard whose number is the value, and this leader has not noticed. */
+    /**
+     * Another node had stood for election in the shard whose number is the value, and this leader had not noticed. The
+     * offset is the longest time that one of its threads waited for a CPU meanwhile, in microseconds.
+     */
     STALE_LEADER,
     /** A process exited by itself. It is OK if a fault explains that. */
     EXIT,

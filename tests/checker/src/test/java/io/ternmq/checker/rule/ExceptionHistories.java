@@ -210,6 +210,11 @@ final class ExceptionHistories {
                         s -> acknowledged(s).pass(3).deposeLeader(0).deliver("a", OK)),
                 row(
                         Rule.LEASES,
+                        "the leader stalls although it gets a CPU",
+                        s -> acknowledged(s).pass(3).deposeLeader(6, 3).deliver("a", OK),
+                        s -> acknowledged(s).pass(3).deposeLeader(6, 2).deliver("a", OK)),
+                row(
+                        Rule.LEASES,
                         "the leader stalls long after the acknowledgement",
                         s -> acknowledged(s).pass(5).deposeLeader(2).deliver("a", OK),
                         s -> acknowledged(s).pass(7).deposeLeader(2).deliver("a", OK)),

@@ -65,14 +65,19 @@ final class Impact {
     }
 
     /**
-     * A busy machine can stall a leader without any injected fault. Unlike a leader that hands its shard over, a
-     * stalled one notices the election late. Its stall began before the election, since the followers wait for it.
+     * A busy machine can starve a leader, which then notices an election late. That began before the election, since
+     * the followers wait for it. A leader that is late although it could run has stalled itself, which excuses nothing.
      */
-    private boolean hasStalledLeader() {
+    private boolean hasStarvedLeader() {
         return history.stream(Type.STALE_LEADER)
-                .filter(stale -> stale.isOk() && stale.endMicros() - stale.startMicros() > MARGIN_MICROS)
+                .filter(Impact::isStarved)
                 .filter(stale -> stale.startMicros() + Recovery.LIMIT_MICROS >= fromMicros)
                 .anyMatch(stale -> concernsShard(stale) && stale.overlaps(fromMicros, toMicros + SILENCE_MICROS));
+    }
+
+    private static boolean isStarved(Operation stale) {
+        long lateMicros = stale.endMicros() - stale.startMicros();
+        return lateMicros > MARGIN_MICROS && stale.offset() >= lateMicros / 2;
     }
 
     /** Returns whether the shard's leader stopped or changed, and so lost what it had only in memory. */
@@ -111,7 +116,7 @@ final class Impact {
         return followers >= FOLLOWERS_OF_QUORUM
                 || outages.stream().anyMatch(involved::containsAll)
                 || hasElection()
-                || hasStalledLeader();
+                || hasStarvedLeader();
     }
 
     /** Returns whether a fault may have kept the shard's changes from the node. */

@@ -75,9 +75,19 @@ final class Script {
         return this;
     }
 
-    /** Holds an election in the first shard, which its leader notices only after so many seconds. */
+    /** Holds an election in the first shard, which its starved leader notices only after so many seconds. */
     Script deposeLeader(int seconds) {
-        return add(Type.ELECTION, Outcome.OK).during(Type.STALE_LEADER, stale -> stale.pass(seconds));
+        return deposeLeader(seconds, seconds);
+    }
+
+    /** @param starvedSeconds how long the leader waits for a CPU meanwhile */
+    Script deposeLeader(int seconds, int starvedSeconds) {
+        long startMicros = add(Type.ELECTION, Outcome.OK).nowMicros;
+        pass(seconds);
+        operations.add(Operation.of(LEADER, Type.STALE_LEADER)
+                .at("", starvedSeconds * SECOND_MICROS)
+                .build(Outcome.OK, startMicros, nowMicros));
+        return this;
     }
 
     Script limitKeysToOne() {

@@ -3,6 +3,7 @@ package io.ternmq.checker.testbed;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Recorder;
+import io.ternmq.checker.history.Time;
 import io.ternmq.checker.history.Type;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,7 +15,10 @@ final class LeaderMonitor {
     private final Recorder recorder;
     private final Map<NodeFiles, NodeFiles.Vote> votes = new HashMap<>();
     private final Map<NodeFiles, Recorder.Call> leaders = new HashMap<>();
-    private final Map<NodeFiles, Recorder.Call> staleLeaders = new HashMap<>();
+    private final Map<NodeFiles, StaleLeader> staleLeaders = new HashMap<>();
+
+    /** A leader that has yet to notice an election, with the delays of its threads until that election. */
+    private record StaleLeader(long startMicros, RunQueueDelays delays) {}
 
     LeaderMonitor(ServerTarget target) {
         this.target = target;
@@ -24,7 +28,7 @@ final class LeaderMonitor {
     void poll() {
         var standalone = new NodeFiles(target.hosts().get(0), Operation.ANY_SHARD);
         if (!target.layout().isCluster()) {
-            begin(leaders, Type.LEADER, standalone);
+            begin(standalone);
             return;
         }
         end(standalone);
@@ -48,7 +52,9 @@ final class LeaderMonitor {
         if (replica.machine().isDown()) {
             end(replica);
         } else {
-            begin(staleLeaders, Type.STALE_LEADER, replica);
+            staleLeaders.computeIfAbsent(
+                    replica,
+                    leader -> new StaleLeader(Time.nowMicros(), leader.machine().runQueueDelays()));
         }
     }
 
@@ -61,8 +67,8 @@ final class LeaderMonitor {
             end(replica);
             return;
         }
-        end(staleLeaders, replica);
-        begin(leaders, Type.LEADER, replica);
+        onNoticed(replica);
+        begin(replica);
         recorder.record(Operation.of(replica.machine().name(), Type.ELECTION)
                 .value(replica.shard())
                 .detail("term " + vote.term()));
@@ -74,19 +80,28 @@ final class LeaderMonitor {
                         && votes.get(other).term() > votes.get(replica).term());
     }
 
-    private void begin(Map<NodeFiles, Recorder.Call> periods, Type type, NodeFiles replica) {
-        periods.computeIfAbsent(
+    private void begin(NodeFiles replica) {
+        leaders.computeIfAbsent(
                 replica,
                 leader -> recorder.invoke(
-                        Operation.of(leader.machine().name(), type).value(leader.shard())));
+                        Operation.of(leader.machine().name(), Type.LEADER).value(leader.shard())));
     }
 
     private void end(NodeFiles replica) {
-        end(leaders, replica);
-        end(staleLeaders, replica);
+        Optional.ofNullable(leaders.remove(replica)).ifPresent(call -> call.complete(Outcome.OK));
+        onNoticed(replica);
     }
 
-    private static void end(Map<NodeFiles, Recorder.Call> periods, NodeFiles replica) {
-        Optional.ofNullable(periods.remove(replica)).ifPresent(call -> call.complete(Outcome.OK));
+    private void onNoticed(NodeFiles replica) {
+        StaleLeader stale = staleLeaders.remove(replica);
+        if (stale != null) {
+            long starvedMicros = replica.machine().runQueueDelays().longestMicrosSince(stale.delays());
+            recorder.record(
+                    Operation.of(replica.machine().name(), Type.STALE_LEADER)
+                            .value(replica.shard())
+                            .at("", starvedMicros),
+                    Outcome.OK,
+                    stale.startMicros());
+        }
     }
 }

@@ -44,7 +44,7 @@ public final class Machine {
     private volatile String host;
     private Disk disk;
     private List<String> command = List.of();
-    private Process process;
+    private volatile Process process;
     private boolean isStopping;
     private boolean mayExit;
     private int holds = 1;
@@ -204,6 +204,11 @@ public final class Machine {
         return downtime.get() != null;
     }
 
+    /** Does not wait for a fault that is being injected. */
+    RunQueueDelays runQueueDelays() {
+        return RunQueueDelays.of(processes());
+    }
+
     synchronized boolean isRunning() {
         return process != null && process.isAlive();
     }
@@ -332,7 +337,8 @@ public final class Machine {
     }
 
     private List<ProcessHandle> processes() {
-        return Stream.concat(Stream.of(process.toHandle()), process.descendants())
+        return Stream.ofNullable(process)
+                .flatMap(running -> Stream.concat(Stream.of(running.toHandle()), running.descendants()))
                 .toList();
     }
 
