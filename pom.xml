@@ -12,6 +12,7 @@
   <licenses>
     <license>
       <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0</url>
       <distribution>repo</distribution>
     </license>
   </licenses>
@@ -663,7 +664,7 @@
       </modules>
     </profile>
     <profile>
-      <!-- What is published has its sources and its Javadoc beside it; builds of every day do without. -->
+      <!-- For distribution/release: Maven Central requires each jar's sources and Javadoc. -->
       <id>release</id>
       <build>
         <plugins>
@@ -686,6 +687,12 @@
               <quiet>true</quiet>
               <!-- The compiler has checked it, by the project's own rules. -->
               <doclint>none</doclint>
+              <!-- Each module starts a JVM that runs for a few seconds. -->
+              <additionalJOptions>
+                <option>-J-XX:TieredStopAtLevel=1</option>
+                <option>-J-XX:+UseSerialGC</option>
+                <option>-J-Xms256m</option>
+              </additionalJOptions>
             </configuration>
             <executions>
               <execution>

@@ -203,6 +203,27 @@
 
   <profiles>
     <profile>
+      <!-- A PostgreSQL for PublicationTest. With run-only, there is no jar of tests. -->
+      <id>with-tests</id>
+      <activation>
+        <property>
+          <name>!run-only</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.ternmq</groupId>
+          <artifactId>ternmq-jdbc</artifactId>
+          <type>test-jar</type>
+        </dependency>
+        <dependency>
+          <groupId>org.postgresql</groupId>
+          <artifactId>postgresql</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>run-only</id>
       <activation>
         <property>

@@ -106,6 +106,7 @@
             <com.rocketmq.remoting.client.connect.timeout>15000</com.rocketmq.remoting.client.connect.timeout>
             <ternmq.server.target>${project.basedir}/../../../server/target</ternmq.server.target>
             <ternmq.server.dist>${project.basedir}/../../../server/target/dist</ternmq.server.dist>
+            <ternmq.version>${project.version}</ternmq.version>
             <ternmq.test.address>${ternmq.test.address}</ternmq.test.address>
             <ternmq.cluster.rounds>${ternmq.cluster.rounds}</ternmq.cluster.rounds>
           </systemPropertyVariables>

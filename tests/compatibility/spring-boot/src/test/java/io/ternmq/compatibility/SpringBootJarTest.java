@@ -36,7 +36,8 @@ class SpringBootJarTest {
     }
 
     private void opensEveryKindOfQueue(String boot, Jdk jdk) throws IOException, InterruptedException {
-        Path jar = Path.of(boot, "target", "ternmq-compatibility-" + boot + "-0.4.0-application.jar");
+        String version = System.getProperty("ternmq.version");
+        Path jar = Path.of(boot, "target", "ternmq-compatibility-" + boot + "-" + version + "-application.jar");
         assertThat(jar).as("packaged by 'mvn verify -Pfull'").exists();
         try (ServerProcess server = ServerProcess.start(Map.of())) {
             List<String> addresses = List.of("tern://" + server.address(), "file:" + folder.resolve("data"), "mem:");
