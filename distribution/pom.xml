@@ -215,6 +215,13 @@
           <groupId>io.ternmq</groupId>
           <artifactId>ternmq-jdbc</artifactId>
           <type>test-jar</type>
+          <exclusions>
+            <!-- The server has them, and the SBOM must find them there. -->
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
         </dependency>
         <dependency>
           <groupId>org.postgresql</groupId>
