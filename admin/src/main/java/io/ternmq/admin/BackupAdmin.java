@@ -94,6 +94,61 @@ public interface BackupAdmin {
     void complete(BackupSummary backup);
 
     /**
+     * Announces a continuous backup or a standby, and returns the site's identity, which the first call creates.
+     *
+     * @param standbyLevel the highest feature level that all standbys of this destination support; 0 if there is none.
+     *     For three days, no upgrade beyond it can be finalized.
+     */
+    @Requires(Role.ADMIN)
+    Site follow(String destination, int standbyLevel);
+
+    /** Returns the site's identity; null if it has never had a continuous backup or a standby. */
+    @Requires(Role.ADMIN)
+    @Nullable Site site();
+
+    /** Returns the durable end of one shard's log. It covers everything acknowledged so far, and the offsets. */
+    @Requires(Role.ADMIN)
+    ShardEnd end();
+
+    /** Like {@link #readLog}, without a pin. Fails with the code {@code segment-freed} if the log lacks the position. */
+    @Requires(Role.ADMIN)
+    Entries readEntries(long position, int bytesMax);
+
+    /**
+     * Makes one shard read-only for good, because a standby has replaced its site.
+     *
+     * @param site the id of the replaced site; any other site rejects the call
+     * @return the successor of the first such call
+     */
+    @Audited(value = "standby fence", parameters = "*")
+    @Requires(Role.ADMIN)
+    String fence(String site, String successor);
+
+    /**
+     * A server or cluster, from its creation, restore or promotion until it is fenced.
+     *
+     * @param predecessor the id of the site that it has replaced; empty for none
+     * @param abandonedHistory the history that the last unplanned promotion has left; empty for none
+     * @param branchTimesMs by shard, the log time of the last entry that this site has of that history
+     */
+    record Site(String id, String predecessor, String abandonedHistory, List<Long> branchTimesMs) {}
+
+    /**
+     * The end of a shard's log. The components are those of {@link PinnedLog}.
+     *
+     * @param restoreId as in {@link BackupStatus}, or empty; only the metadata shard's counts
+     */
+    record ShardEnd(
+            long logId,
+            long position,
+            long timeMs,
+            String clock,
+            int dataFormat,
+            String keyFingerprint,
+            String restoreId,
+            boolean coordinatesTransactions) {}
+
+    /**
      * @param time the backup holds everything that was acknowledged until this time
      * @param earliest the earliest point in time that it can restore
      * @param bytes its size, including what it shares with other backups

@@ -16,6 +16,7 @@ import io.ternmq.server.settings.ServerConfig;
 import io.ternmq.server.settings.ServerSetting;
 import io.ternmq.server.settings.SettingException;
 import io.ternmq.server.settings.SettingsByShard;
+import io.ternmq.server.settings.StandbyPlan;
 import io.ternmq.server.settings.StorePlan;
 import io.ternmq.server.settings.StoredNode;
 import java.io.IOException;
@@ -45,7 +46,9 @@ public record SettingsCheck(String starts, List<String> warnings) {
         requireWritable(data);
         ListenPorts.checkHost(config);
         String starts;
-        if (!config.get(ServerSetting.STORE_URL).isEmpty()) {
+        if (!config.get(ServerSetting.STANDBY_SOURCE).isEmpty()) {
+            starts = "a standby in " + StandbyPlan.of(config).data().toAbsolutePath().normalize() + ", or its server once it is promoted";
+        } else if (!config.get(ServerSetting.STORE_URL).isEmpty()) {
             starts = checkStore(config);
         } else if (ServerSetting.isInCluster(config)) {
             starts = checkNode(config, warnings);

@@ -197,6 +197,21 @@ public enum ProblemKind {
             "backup",
             "a restore would lose everything since the last backup",
             "run 'tern backup', and check backup.interval"),
+    BACKUP_BEHIND(
+            Weight.DEGRADING,
+            "backup",
+            "a standby or a restore would lack everything since then",
+            "fix backup.destination; the continuous backup resumes by itself"),
+    SITE_FENCED(
+            Weight.CRITICAL,
+            "backup",
+            "sends and offset commits are rejected",
+            "point the clients to the other site, and restart this one with --standby"),
+    STANDBY_BEHIND(
+            Weight.CRITICAL,
+            "backup",
+            "a promotion would lose everything since then",
+            "fix the cause; the standby resumes by itself"),
     NO_BACKUP(
             Weight.ADVICE,
             "backup",

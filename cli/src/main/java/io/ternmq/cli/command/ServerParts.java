@@ -24,6 +24,8 @@ public interface ServerParts {
 
     CommandLine restore(CommandContext context);
 
+    Map<String, Supplier<CommandLine>> standby(CommandContext context);
+
     CommandLine version(CommandContext context);
 
     /** Inspects a data directory on this machine, and the certificates that a server's configuration file names. */

@@ -162,14 +162,7 @@ final class DelayedCopy {
         if (jobKey != null
                 && reserved.isEmpty()
                 && delayed.dueMs() > engine.clock().millis()) {
-            message = new OutgoingMessage(
-                    message.id(),
-                    message.message(),
-                    message.body(),
-                    message.reserved(),
-                    0,
-                    message.original(),
-                    SendOptions.of(new JobRequest(JobRequest.Action.REPLACE, jobKey, 0, "")));
+            message = MessageContent.asJob(message, JobRequest.Action.REPLACE, jobKey);
         }
         topic.prepareSend();
         inFlight.add(sides.to()

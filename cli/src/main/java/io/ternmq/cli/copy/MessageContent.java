@@ -11,6 +11,8 @@ import io.ternmq.protocol.message.MqttOrigin;
 import io.ternmq.protocol.message.OrderingKey;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
+import io.ternmq.protocol.send.JobRequest;
+import io.ternmq.protocol.send.SendOptions;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -92,6 +94,12 @@ record MessageContent(
                 all,
                 0,
                 new OutgoingMessage.Original(sentMs, flag));
+    }
+
+    /** Returns a delayed copy that is pending under a job key. */
+    static OutgoingMessage asJob(OutgoingMessage copy, JobRequest.Action action, String jobKey) {
+        return new OutgoingMessage(copy.id(), copy.message(), copy.body(), copy.reserved(), 0, copy.original(),
+                SendOptions.of(new JobRequest(action, jobKey, 0, "")));
     }
 
     /** Returns a mutable map with the property of a {@link CopyMark}. */

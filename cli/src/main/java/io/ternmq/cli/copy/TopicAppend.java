@@ -12,8 +12,10 @@ import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.partition.PartitionMap;
+import io.ternmq.protocol.send.JobRequest;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -48,6 +50,10 @@ public final class TopicAppend {
     private final Consumer<String> notices;
     private final List<CompletableFuture<?>> inFlight = new ArrayList<>();
     private boolean isCreated;
+    /** By source, the store time of the first message to look at; empty for the whole topic. */
+    private List<Long> sinceMs = List.of();
+
+    private Consumer<StoredMessage> onMissing = message -> {};
     private BiPredicate<String, Long> isCancelled = (id, dueMs) -> false;
     /** The fingerprints of the messages that the target had before. */
     private HashMultiset present = new HashMultiset(LongStream.empty());
@@ -84,6 +90,40 @@ public final class TopicAppend {
         return this;
     }
 
+    /**
+     * Takes only the sources' ends, for a target that shares their beginnings. Moves no group, and keeps job keys.
+     *
+     * @param timesMs by source, the time until which the target has the same log; a source without one is new
+     */
+    public TopicAppend since(List<Long> timesMs) {
+        sinceMs = IntStream.range(0, sources.size()).mapToObj(number -> number < timesMs.size() ? timesMs.get(number) : timesMs.get(0)).toList();
+        return this;
+    }
+
+    /** Visits the messages that {@link #run} would append, and changes nothing. */
+    public void list(Consumer<StoredMessage> visitor) {
+        if (to.topics().stream().anyMatch(view -> view.name().equals(target))) {
+            present = readTarget(false, MessageContent::fingerprint);
+        }
+        onMissing = visitor;
+        compare(sources.stream().filter(source -> source.catalog.topics().containsKey(topic)).toList(), null);
+        onMissing = message -> {};
+    }
+
+    /** Returns the escaped names of the topics that can be appended, sorted. */
+    public static List<String> topics(List<Source> sources) {
+        return sources.stream().flatMap(source -> source.catalog.topics().keySet().stream())
+                .filter(name -> !GroupTopics.contains(name)).distinct().sorted().toList();
+    }
+
+    private long sinceMs(Source source) {
+        return sinceMs.isEmpty() ? 0 : sinceMs.get(sources.indexOf(source));
+    }
+
+    private static long firstOffset(CopyEndpoint endpoint, Partition partition, long timeMs) {
+        return timeMs == 0 ? 0 : endpoint.await(endpoint.engine().offsetAt(partition, Instant.ofEpochMilli(timeMs)));
+    }
+
     /** Returns how many delayed messages were appended. */
     public long delayedCount() {
         return delayedCount;
@@ -117,9 +157,11 @@ public final class TopicAppend {
         flush();
         appended = readTarget(false, MessageContent::checksum);
         compare(having, null);
-        var positions = new AppendedPositions(to, notices);
+        if (sinceMs.isEmpty()) {
+var positions = new AppendedPositions(to, notices);
         having.forEach(source -> positions.add(source, topic, partition -> qualified(source, partition)));
         positions.commit(targets);
+}
         if (strayCount > 0) {
             notices.accept(
                     strayCount + " ordered messages are not in the partition that their key has now, as after a change"
@@ -144,7 +186,7 @@ public final class TopicAppend {
         }
         if (missingCount > 0) {
             notices.accept(missingCount + " messages differ or are missing in the target, whose deduplication or"
-                    + " retention may have dropped them; recover the topic under another name with --as");
+                    + " retention may have dropped them" + (sinceMs.isEmpty() ? "; recover the topic under another name with --as" : ", or which has another job with their key"));
         }
         return new CopyCount("messages", target, count, count - missingCount);
     }
@@ -196,9 +238,8 @@ public final class TopicAppend {
             if (isCompacted && CopyMark.of(message) == null) {
                 throw new InvalidRequestException(
                         "topic '" + NameEscaping.unescape(target) + "' in the target is compacted and has messages,"
-                                + " which the older ones would replace; choose another name with --as");
-            }
-            if (++read[0] > countMax) {
+                                + " which the older ones would replace; " + (sinceMs.isEmpty() ? "choose another name with --as" : "nothing was appended to it"));
+ } if (++read[0] > countMax) {
                 throw new InvalidRequestException(
                         "topic '" + NameEscaping.unescape(target) + "' in the target has more than " + countMax
                                 + " messages to compare; raise TERN_HEAP, and run the command again");
@@ -214,16 +255,19 @@ public final class TopicAppend {
             });
         }
         for (Partition partition : to.partitions(target, PartitionView::readable)) {
-            long unused = to.readFrom(partition, 0, add);
+            long unused = to.readFrom(partition, firstOffset(to, partition, sinceMs.isEmpty() ? 0 : Collections.min(sinceMs)), add);
         }
         return new HashMultiset(hashes.build());
     }
 
     /** Counts a message of the source. Each message of the target stands for at most one. */
-    private boolean isMissing(MessageContent content) {
+    private boolean isMissing(StoredMessage message, MessageContent content) {
         count++;
         boolean isMissing = !present.take(content.fingerprint()) && !appended.take(content.checksum());
-        missingCount += isMissing ? 1 : 0;
+        if (isMissing) {
+ missingCount++;
+ onMissing.accept(message);
+}
         return isMissing;
     }
 
@@ -248,8 +292,7 @@ public final class TopicAppend {
             if (timer.topic().equals(topic)
                     && delayed.add(content.fingerprint())
                     && isWanted(timer.message())
-                    && isMissing(content)
-                    && layout != null) {
+                    && timer.message().storedAt().toEpochMilli() >= sinceMs(source) && isMissing(timer.message(), content) && layout != null) {
                 sendDelayed(source, timer, content, layout);
             }
         });
@@ -261,12 +304,12 @@ public final class TopicAppend {
         for (Partition partition : source.catalog.partitions(topic)) {
             Partition name = qualified(source, partition);
             var batches = new Batches();
-            long end = source.endpoint.readFrom(partition, next.getOrDefault(name, 0L), stored -> {
+            long from = next.computeIfAbsent(name, first -> firstOffset(source.endpoint, partition, sinceMs(source)));
+ long end = source.endpoint.readFrom(partition, from, stored -> {
                 var content = MessageContent.of(stored);
                 if (delayed.remove(content.fingerprint())
                         || !isWanted(stored)
-                        || !isMissing(content)
-                        || layout == null) {
+                        || !isMissing(stored, content) || layout == null) {
                     return;
                 }
                 if (source.catalog.isPacked(partition, stored)) {
@@ -292,14 +335,15 @@ public final class TopicAppend {
 
     private void sendDelayed(Source source, CopySource.Delayed timer, MessageContent content, PartitionLayout layout) {
         Partition partition = timer.partition();
+ OutgoingMessage copy = content.copy(to, target, Instant.ofEpochMilli(timer.dueMs()), content.mark(CopyMark.DELAYED + topic, timer.dueMs()));
+ String jobKey = timer.message().reserved().get(PropertyNames.JOB_KEY);
         send(
                 layout.place(
                         partition == null ? null : qualified(source, partition), content.routing(target), content.id()),
-                List.of(content.copy(
-                        to,
-                        target,
-                        Instant.ofEpochMilli(timer.dueMs()),
-                        content.mark(CopyMark.DELAYED + topic, timer.dueMs()))));
+                List.of(jobKey == null || sinceMs.isEmpty() || timer.dueMs() <= to.engine().clock().millis()
+ ? copy
+ // The target may have scheduled the key again since, which is the later wish.
+ : MessageContent.asJob(copy, JobRequest.Action.SKIP, jobKey)));
         delayedCount++;
         if (inFlight.size() >= IN_FLIGHT_MAX || content.body().length > BATCH_BYTES / IN_FLIGHT_MAX) {
             flush();

@@ -46,15 +46,23 @@ final class AccessKeyCopy {
         if (!store.isEncrypted() || fingerprint.isEmpty() || read(store, fingerprint).length > 0) {
             return;
         }
+        byte[] key = fetch(source);
+        if (key.length > 0) {
+            store.put(name(fingerprint), key, key.length);
+        }
+    }
+
+    /** Returns the server's key; empty if the server does not give it out. */
+    static byte[] fetch(BackupAdmin source) throws IOException {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
             generator.initialize(WRAPPING_BITS);
             KeyPair pair = generator.generateKeyPair();
             byte[] wrapped = source.wrappedAccessKey(pair.getPublic().getEncoded());
-            byte[] key = cipher(Cipher.DECRYPT_MODE, pair.getPrivate()).doFinal(wrapped);
-            store.put(name(fingerprint), key, key.length);
+            return cipher(Cipher.DECRYPT_MODE, pair.getPrivate()).doFinal(wrapped);
         } catch (AdminException olderOrWithoutKey) {
             // The log is worth saving anyway. The backup's summary reports that it needs the key.
+            return new byte[0];
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot copy access.key: " + e.getMessage(), e);
         }

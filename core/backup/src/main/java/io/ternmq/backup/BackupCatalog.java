@@ -178,6 +178,7 @@ public final class BackupCatalog {
         Set<String> ofExpired = new HashSet<>();
         Map<BackupHistory, Integer> counts = new HashMap<>();
         boolean keepsCorrupt = false;
+        Map<String, List<BackupManifest>> newestKept = new HashMap<>();
         for (String id : BackupManifest.ids(store)) {
             BackupManifest manifest;
             try {
@@ -190,6 +191,7 @@ public final class BackupCatalog {
                 }
                 continue;
             }
+            List<BackupManifest> kept = newestKept.computeIfAbsent(manifest.history().name(), name -> new ArrayList<>());
             if (isSelected.test(manifest) && counts.getOrDefault(manifest.history(), 0) >= keep) {
                 expired.add(id);
                 manifest.pieces().forEach(piece -> ofExpired.add(piece.name()));
@@ -198,6 +200,9 @@ public final class BackupCatalog {
                     counts.merge(manifest.history(), manifest.isIntact(stored) ? 1 : 0, Integer::sum);
                 }
                 manifest.pieces().forEach(piece -> unneeded.remove(piece.name()));
+                if (!isEnoughForRounds(kept, stored)) {
+                    kept.add(manifest);
+                }
             }
         }
         if (keepsCorrupt) { // the files that no readable manifest names may be its own
@@ -211,6 +216,15 @@ public final class BackupCatalog {
         store.delete(expired.stream().map(BackupManifest::name).toList());
         unneeded.addAll(BackupManifest.orphanedCopies(store));
         store.delete(unneeded);
+        for (var history : newestKept.entrySet()) {
+            List<BackupManifest> kept = history.getValue();
+            new StoredRounds(store, history.getKey()).deleteBefore(kept.isEmpty() ? null : kept.get(kept.size() - 1));
+        }
         return expired;
+    }
+
+    /** The rounds since the second intact backup stay, so that a standby can be an interval behind. */
+    private static boolean isEnoughForRounds(List<BackupManifest> newest, Map<String, Long> stored) {
+        return newest.size() >= 2 && newest.get(newest.size() - 1).isIntact(stored);
     }
 }

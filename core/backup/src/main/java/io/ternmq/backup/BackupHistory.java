@@ -55,6 +55,10 @@ public record BackupHistory(long clusterId, String restoreId) {
                 + (random.isEmpty() ? "" : "-" + random.substring(0, Math.min(SUFFIX_CHARS, random.length())));
     }
 
+    static int timelineOf(String name) {
+        return Integer.parseInt(name.split("-", -1)[1]);
+    }
+
     static long clusterIdOf(String name) {
         return HexFormat.fromHexDigitsToLong(name, 0, name.indexOf('-'));
     }

@@ -1,7 +1,7 @@
 package io.ternmq.backup;
 
-import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.BackupAdmin.BackupSummary;
+import io.ternmq.admin.BackupAdmin;
 import io.ternmq.log.index.PositionRanges;
 import io.ternmq.shard.ClockHistory;
 import java.io.IOException;
@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -192,6 +194,43 @@ record BackupManifest(
 
     BackupHistory history() {
         return new BackupHistory(shards.get(0).logId, restoreId);
+    }
+
+    /** Returns where the rounds that follow this backup begin. */
+    List<Round.Cursor> cuts() {
+        return shards.stream()
+                .map(shard -> shard.isExtended()
+                        ? new Round.Cursor(shard.logId, shard.extensionPosition, BackupAdmin.NO_ENTRY)
+                        : new Round.Cursor(shard.logId, shard.log.isEmpty() ? 0 : last(shard.log).end(), shard.tail.checksum))
+                .toList();
+    }
+
+    /** Returns the newest backup of each history, by the history's name. Skips corrupt manifests. */
+    static Map<String, BackupManifest> newestByHistory(BackupStore store) throws IOException {
+        Map<String, BackupManifest> newest = new TreeMap<>();
+        for (String id : ids(store)) {
+            readIntact(store, id).ifPresent(backup -> newest.putIfAbsent(backup.history().name(), backup));
+        }
+        return newest;
+    }
+
+    /** Returns the newest backup of one history, or null. */
+    static @Nullable BackupManifest newest(BackupStore store, String history) throws IOException {
+        for (String id : ids(store)) {
+            Optional<BackupManifest> backup = readIntact(store, id);
+            if (backup.isPresent() && backup.get().history().name().equals(history)) {
+                return backup.get();
+            }
+        }
+        return null;
+    }
+
+    private static Optional<BackupManifest> readIntact(BackupStore store, String id) throws IOException {
+        try {
+            return Optional.of(read(store, id));
+        } catch (CorruptFileException | NoSuchFileException corruptOrPruned) {
+            return Optional.empty();
+        }
     }
 
     /** Returns a copy without the lists of log files, for comparing many backups in little memory. */

@@ -77,6 +77,14 @@ public interface BackupStore {
     /** Creates or replaces a file, atomically and durably. Needs the lock. */
     void put(String name, byte[] bytes, int length) throws IOException;
 
-    /** Deletes files durably. Needs the lock. */
+    /**
+     * Creates a file, atomically and durably, unless it exists. Needs no lock, because only one of several writers
+     * succeeds.
+     *
+     * @return false if the file exists, which an earlier attempt of this call may have caused
+     */
+    boolean create(String name, byte[] bytes) throws IOException;
+
+    /** Deletes files durably. Needs the lock, unless {@link #create} made them. */
     void delete(Collection<String> names) throws IOException;
 }

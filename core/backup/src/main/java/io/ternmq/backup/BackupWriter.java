@@ -35,6 +35,7 @@ public final class BackupWriter {
     private final Consumer<BackupProgress> progress;
     private final List<Runnable> confirmations = new ArrayList<>();
     private boolean mayAddHistory;
+    private boolean isRecorded = true;
     private boolean acceptsReports;
     private long reportedMs;
 
@@ -62,6 +63,12 @@ public final class BackupWriter {
         return this;
     }
 
+    /** Keeps the server from recording the backup, because it is deleted once it has seeded a standby. */
+    BackupWriter unrecorded() {
+        isRecorded = false;
+        return this;
+    }
+
     /**
      * Writes the backup, prunes older ones of the same series, and records it, or its failure, in the server.
      *
@@ -70,7 +77,7 @@ public final class BackupWriter {
      */
     public Result run(int keep) throws IOException {
         // Called first, so that an engine without backup support fails before any file is created.
-        acceptsReports = source.backups().status().history() != null;
+        acceptsReports = source.backups().status().history() != null && isRecorded;
         confirmations.clear();
         report(null);
         try {
@@ -240,8 +247,10 @@ public final class BackupWriter {
             warnings.add("the log has corrupt or missing ranges, which were copied as they are; no backup was pruned");
         }
         try {
-            source.backups().complete(summary);
-            confirmations.forEach(Runnable::run);
+            if (isRecorded) {
+                source.backups().complete(summary);
+                confirmations.forEach(Runnable::run);
+            }
         } catch (RuntimeException e) {
             warnings.add("the server has not recorded the backup: " + e.getMessage());
         }

@@ -1,11 +1,13 @@
 package io.ternmq.backup;
 
 import io.ternmq.backup.BackupManifest.ShardImage;
+import io.ternmq.backup.BackupManifest.Tail;
 import io.ternmq.log.entry.ControlRecordLayout;
 import io.ternmq.log.entry.EntryView;
 import io.ternmq.log.entry.RecordKind;
 import io.ternmq.log.recovery.LogAssembler;
 import io.ternmq.protocol.state.StateKind;
+import io.ternmq.shard.ClockHistory;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.StateChanged;
 import io.ternmq.shard.record.TransactionBegun;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -87,6 +90,17 @@ final class ConsistentCut {
             scan(pointPosition, Long.MAX_VALUE, entry -> afterPoint(entry, decisions));
         }
         return requiredEnd;
+    }
+
+    /** Like {@link #requiredEnd(CommitDecisions)}, for a standby, which has the entries after the cut in its rounds. */
+    static Predicate<EntryView> afterCut(long cut, CommitDecisions decisions, LongConsumer requiredEnds) {
+        var none = new ShardImage(0, 0, Tail.NONE, List.of(), List.of(), ClockHistory.STEADY, cut);
+        var scan = new ConsistentCut(none, Restore.EVERYTHING, piece -> new byte[0]);
+        return entry -> {
+            boolean continues = entry.position() < cut || scan.afterPoint(entry, decisions);
+            requiredEnds.accept(scan.requiredEnd);
+            return continues;
+        };
     }
 
     private boolean afterPoint(EntryView entry, CommitDecisions decisions) {

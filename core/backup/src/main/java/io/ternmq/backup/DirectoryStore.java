@@ -6,10 +6,12 @@ import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;
 import io.ternmq.log.storage.StorageFile;
+import io.ternmq.protocol.file.AtomicFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -136,6 +138,19 @@ final class DirectoryStore implements BackupStore {
         }
         directory().rename(TEMPORARY, name);
         directory().fsync();
+    }
+
+    @Override
+    public boolean create(String name, byte[] bytes) throws IOException {
+        try {
+            AtomicFile.create(path.resolve(name), bytes);
+            DirectoryOwner.of(path).take(path.resolve(name));
+            return true;
+        } catch (FileAlreadyExistsException exists) {
+            return false;
+        } catch (IOException e) {
+            throw new IOException("cannot write to " + path + ": " + e, e);
+        }
     }
 
     @Override

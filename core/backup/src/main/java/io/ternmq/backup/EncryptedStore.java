@@ -134,6 +134,12 @@ final class EncryptedStore implements BackupStore {
     }
 
     @Override
+    public boolean create(String name, byte[] bytes) throws IOException {
+        BackupKey own = key();
+        return files.create(name + suffix(), own == null ? bytes : own.seal(name, bytes, bytes.length));
+    }
+
+    @Override
     public void delete(Collection<String> names) throws IOException {
         List<String> stored = new ArrayList<>();
         for (String name : names) {

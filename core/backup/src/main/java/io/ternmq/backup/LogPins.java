@@ -4,6 +4,7 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.BackupAdmin.Base;
 import io.ternmq.admin.BackupAdmin.Extent;
 import io.ternmq.admin.BackupAdmin.PinnedLog;
+import io.ternmq.admin.BackupAdmin.ShardEnd;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.admin.ShardAccess;
@@ -14,6 +15,7 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.TransactionalId;
 import io.ternmq.shard.Shard;
+import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.command.StateCommand;
 import java.io.IOException;
 import java.util.HashMap;
@@ -58,12 +60,8 @@ final class LogPins implements AutoCloseable {
         Shard source = shard.broker().shard();
         for (int tries = 0; tries < TRIES_MAX; tries++) {
             long start = source.stats().startPosition();
-            // This command confirms leadership, and commits the consumer offsets and all earlier changes.
-            long timeMs = new ShardAccess(shard.broker())
-                    .<Long>execute(outcome -> StateCommand.read(outcome, decision -> {
-                        decision.progress().requestFlush();
-                        return decision.nowMs();
-                    }));
+            
+            long timeMs = flush();
             LogPin log;
             try {
                 log = source.pinLog();
@@ -84,6 +82,47 @@ final class LogPins implements AutoCloseable {
             close(log);
         }
         throw RejectedException.busy();
+    }
+
+    /** Confirms leadership, commits the consumer offsets and all earlier changes, and returns the shard's time. */
+    private long flush() {
+        return new ShardAccess(shard.broker()).<Long>execute(outcome -> StateCommand.read(outcome, decision -> {
+            decision.progress().requestFlush();
+            return decision.nowMs();
+        }));
+    }
+
+    ShardEnd end() {
+        Shard source = shard.broker().shard();
+        long timeMs = flush();
+        long position = source.durableEnd();
+        Catalog catalog = source.catalog();
+        return new ShardEnd(
+                source.logId(),
+                position,
+                timeMs,
+                source.clockHistory().text(),
+                DataFormat.of(source.featureLevel()),
+                Objects.requireNonNullElse(Authentication.keyFingerprintInUse(catalog), ""),
+                catalog.table().getOrDefault(BackupHistory.RESTORE_ID, ""),
+                shard.node().router().count() > 1 && coordinatesTransactions());
+    }
+
+    /** Reads entries with a pin that lasts only for the call. */
+    LogPin.Run readOnce(long position, int bytesMax) {
+        Shard source = shard.broker().shard();
+        long end = source.stats().committedPosition();
+        if (position < 0 || position >= end) {
+            throw AdminException.invalid("position: " + position + " (expected: 0.." + (end - 1) + ")");
+        }
+        try (LogPin log = source.pinEntries()) {
+            if (log.extents().stream().noneMatch(extent -> extent.begin() <= position && position < extent.end())) {
+                throw new SegmentFreedException(position);
+            }
+            return log.read(position, bytesMax);
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
     }
 
     private PinnedLog describe(long id, LogPin log, long timeMs) {

@@ -68,8 +68,8 @@ public final class Restore {
     /** A cut that is later than the restore point by more than this causes a warning. */
     private static final long LATE_MS_MAX = 500;
 
-    private static final String SHARD = "shard-0";
-    private static final String SHARDS = "shards";
+    static final String SHARD = "shard-0";
+    static final String SHARDS = "shards";
     private static final String KEY = "access.key";
 
     /** A data directory that contains only this entry counts as empty, because a freshly formatted volume has it. */
@@ -94,6 +94,9 @@ public final class Restore {
     private @Nullable LostTopics metadataLosses;
 
     private CommitDecisions decisions = CommitDecisions.NONE;
+    /** Why the restore ends before the last round of a continuous backup; null if it does not. */
+    private @Nullable String lostRounds;
+
     private boolean hasReadDamage;
     private long doneBytes;
     private int shardCount;
@@ -138,7 +141,15 @@ public final class Restore {
 
     /** @throws IOException if no backup fits, or the request is ambiguous; the message says what can be restored */
     public static Restore of(BackupStore store, Request request) throws IOException {
-        return new Restore(store, RestorePoint.select(store, request));
+        if (request.backup() != null) {
+            return new Restore(store, RestorePoint.select(store, request));
+        }
+        RoundsAsBackup withRounds = RoundsAsBackup.of(store, request.history());
+        var restore = new Restore(withRounds, RestorePoint.select(withRounds, request));
+        if (request.untilMs() == EVERYTHING) {
+            restore.lostRounds = withRounds.problem(restore.manifest.history());
+        }
+        return restore;
     }
 
     /** Like {@link #of(BackupStore, Request)}, for a store with one history. */
@@ -287,6 +298,10 @@ public final class Restore {
         BufferAccess.open();
         root.fsync();
         List<String> missing = new ArrayList<>();
+        if (lostRounds != null) {
+            requireSalvage(lostRounds);
+            missing.add("everything after " + backup().time() + ", because " + lostRounds);
+        }
         List<ConsistentCut> cuts = new ArrayList<>();
         long decisionsEnd = 0;
         for (int number = 0; number < manifest.shards().size(); number++) {
@@ -322,6 +337,34 @@ public final class Restore {
         root.delete(MARKER);
         root.fsync();
         return missing;
+    }
+
+    /** Opens a log that {@link #seed} has written. */
+    interface LogOpener {
+        ShardLog open(Path directory, long logId) throws IOException;
+    }
+
+    /** Writes the logs of the whole backup for a standby. Unlike {@link #into}, it adds no record to them. */
+    void seed(Path data, LogOpener opener, LongConsumer progress) throws IOException {
+        for (int number = 0; number < manifest.shards().size(); number++) {
+            ShardImage shard = manifest.shards().get(number);
+            var cut = new ConsistentCut(shard, EVERYTHING, piece -> readLog(piece, shard.logId()));
+            var end = new End(EVERYTHING, number == 0 ? 0 : cut.requiredEnd(decisions));
+            Path directory = logDirectory(data, number);
+            boolean isDamaged = assemble(shard, EVERYTHING, end, DiskDirectory.open(directory), progress);
+            try (ShardLog opened = opener.open(directory, shard.logId())) {
+                CommitLog log = opened.log();
+                if (isDamaged || log.corruptionCount() > 0 || log.readOnlyReason() != null) {
+                    throw new IOException("backup " + manifest.id() + " lacks a part of the log of shard " + number);
+                }
+                decisions = number == 0 ? CommitDecisions.of(opened) : decisions;
+                boolean unused = log.checkpointNow(log.lastTimeMs());
+            }
+        }
+    }
+
+    static Path logDirectory(Path data, int number) {
+        return shardDirectory(data, number).resolve(SHARD);
     }
 
     /**
@@ -481,6 +524,7 @@ public final class Restore {
             long restoredMs = Math.max(log.lastTimeMs(), point.logTimeMs(number));
             restored.hold(restoredMs, options.holdUntilMs, options.clock.time());
             restored.beginHistory(history);
+            restored.leaveSite();
             PartitionEpochs.markTruncated(opened, !missing.isEmpty());
             hasSilence |= restored.silenceAlerts();
             if (!keepsSchedules) {

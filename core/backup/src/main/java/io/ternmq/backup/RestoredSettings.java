@@ -17,9 +17,15 @@ final class RestoredSettings {
         this.opened = opened;
     }
 
-    /** Also forgets the original's backups in progress, which belong to its history. */
     void beginHistory(BackupHistory history) {
         OfflineSettings.put(opened, BackupHistory.RESTORE_ID, history.restoreId());
+    }
+
+    /** Forgets the original's identity, fence, standbys and backups in progress. */
+    void leaveSite() {
+        OfflineSettings.deleteAll(opened, StateKind.SITE);
+        OfflineSettings.deleteAll(opened, StateKind.SITE_FENCE);
+        OfflineSettings.deleteAll(opened, StateKind.STANDBY_LEVEL);
         OfflineSettings.deleteAll(opened, StateKind.BACKUP_POSITIONS);
         OfflineSettings.deleteAll(opened, StateKind.BACKUP_ATTEMPTS);
     }

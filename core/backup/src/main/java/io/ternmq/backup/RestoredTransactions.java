@@ -19,7 +19,9 @@ import io.ternmq.shard.state.OpenTransaction;
 import io.ternmq.shard.state.Progress;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -44,7 +46,7 @@ final class RestoredTransactions {
 
     /** Commits what is decided and aborts the rest, under the conditions of {@link OfflineSettings#put}. */
     static void end(ShardLog opened, CommitDecisions decisions) {
-        List<TransactionEnded> outcomes = new ArrayList<>();
+        Map<TransactionEnded, OpenTransaction> outcomes = new LinkedHashMap<>();
         for (OpenTransaction open : opened.openTransactions()) {
             long producerId = open.transaction().producerId();
             long number = open.transaction().number();
@@ -54,14 +56,15 @@ final class RestoredTransactions {
                     number,
                     isCommit,
                     isCommit ? decisions.decisionPosition(producerId) : TransactionEnded.NO_DECISION);
-            OfflineSettings.endTransaction(opened.log(), open, outcome);
-            outcomes.add(outcome);
-        }
-        outcomes.stream()
+            outcomes.put(outcome, open);
+}
+// The offsets come first, so that an interrupted promotion finds their transactions again.
+outcomes.keySet().stream()
                 .filter(TransactionEnded::isCommit)
                 .sorted(Comparator.comparingLong(TransactionEnded::decisionPosition))
                 .forEach(commit -> OfflineSettings.appendAll(opened.log(), offsets(opened, commit)));
-        OfflineSettings.deleteAll(opened, StateKind.PENDING_OFFSET);
+        outcomes.forEach((outcome, open) -> OfflineSettings.endTransaction(opened.log(), open, outcome));
+OfflineSettings.deleteAll(opened, StateKind.PENDING_OFFSET);
         OfflineSettings.appendAll(
                 opened.log(),
                 opened.table().all(TransactionalId.STORED).entrySet().stream()

@@ -2,6 +2,7 @@ package io.ternmq.backup;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.HealthProblem;
+import io.ternmq.admin.Merges;
 import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.common.MetricFamilies;
@@ -23,6 +24,7 @@ import java.io.InterruptedIOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -56,6 +58,9 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
     /** A failure at another destination is forgotten at the first success elsewhere after this time. */
     private static final long FAILURE_MS_MAX = TimeUnit.DAYS.toMillis(3);
 
+    /** The least time between two backups that the continuous backup requests. */
+    private static final long REQUEST_PAUSE_MS = 5_000;
+
     private static final long STOP_MS_MAX = 2_000;
     private static final int TEXT_CHARS_MAX = 1_024;
     private static final Logger LOG = LoggerFactory.getLogger(ShardBackups.class);
@@ -65,13 +70,16 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
     private final Supplier<ServerAdmin> owner;
     private final LogPins pins;
     private final BackupAttempts attempts;
+    private final SiteState site;
     private final Semaphore listings = new Semaphore(LISTINGS_MAX);
     private final AtomicBoolean hasWarnedOfKey = new AtomicBoolean();
 
+    private volatile @Nullable ContinuousBackup continuous;
     private @Nullable Run run;
     private volatile BackupProgress progress = new BackupProgress(1, 1, 0, 0);
 
     private long notBeforeMs;
+    private long nextRequestMs;
     private boolean isClosed;
 
     private record Run(Thread thread, BackupPacer pacer) {}
@@ -82,13 +90,31 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
         this.settings = settings;
         this.owner = owner;
         this.pins = new LogPins(shard);
+        this.site = new SiteState(shard);
         this.attempts = new BackupAttempts(table().get(BackupAttempts.KEY), value -> put(BackupAttempts.KEY, value));
     }
 
     /** Starts the schedule, if there is one. Call once, for the metadata shard. */
     public void schedule() {
+        if (settings.isContinuous()) {
+            startContinuous();
+        }
         if (settings.intervalMs() > 0) {
             shard.adminExecutor().schedulePeriodic(checkMs(settings.intervalMs()), unused -> startIfDue());
+        }
+    }
+
+    private synchronized void startContinuous() {
+        if (!isClosed) {
+            var started = new ContinuousBackup(site, this::store, owner, this::startForRounds);
+            continuous = started;
+            started.start();
+        }
+    }
+
+    private synchronized void startForRounds() {
+        if (shard.broker().timeMs() >= nextRequestMs && !site.isFenced()) {
+            BackupStatus unused = start();
         }
     }
 
@@ -108,7 +134,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
     private synchronized void startIfDue() {
         Long lastMs = table().get(LAST_OWN);
         long dueMs = Math.max(notBeforeMs, lastMs == null ? 0 : lastMs + settings.intervalMs());
-        if (isDue(shard.broker().timeMs(), dueMs, settings.intervalMs())) {
+        if (isDue(shard.broker().timeMs(), dueMs, settings.intervalMs()) && !site.isFenced()) {
             BackupStatus unused = start();
         }
     }
@@ -121,7 +147,10 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
 
     @Override
     public List<HealthProblem> failures() {
-        return failures(attempts, this::location, shard.broker().timeMs());
+        ContinuousBackup rounds = continuous;
+        return Merges.concat(
+                failures(attempts, this::location, shard.broker().timeMs()),
+                rounds == null ? List.of() : rounds.problems());
     }
 
     /** Like {@link #failures()}, for a node that only follows the metadata shard. */
@@ -190,6 +219,11 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
             metrics.gauge("ternmq_backup_failed", "1 if the last backup to one of the destinations failed")
                     .value(hasFailed ? 1 : 0);
         }
+        ContinuousBackup rounds = continuous;
+        if (rounds != null) {
+            metrics.gauge("ternmq_backup_lag_seconds", "Time since the continuous backup last had everything")
+                    .value(TimeUnit.MILLISECONDS.toSeconds(rounds.lagMs()));
+        }
         return metrics.list();
     }
 
@@ -227,6 +261,10 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
         if (settings.destination().isEmpty()) {
             throw AdminException.invalid("backup.destination: not set (expected: a directory or a bucket in the"
                     + " server's settings; 'tern backup DEST' needs none)");
+        }
+        if (site.isFenced()) {
+            throw AdminException.invalid("backup.destination: it belongs to the site that has replaced this one;"
+                    + " 'tern backup DEST' writes to another");
         }
         if (run == null && !isClosed) {
             var pacer = new BackupPacer(settings.bytesPerSecond(), shard.node().clock());
@@ -274,13 +312,14 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
 
     private void end(@Nullable String problem, long pauseMs) {
         try {
-            if (problem != null) {
-                LOG.warn("The backup to {} failed: {}", location(), problem);
+            if (problem != null && !site.isFenced()) {
+ LOG.warn("The backup to {} failed: {}", location(), problem);
                 attempts.report(location(), problem, shard.broker().timeMs());
             }
         } finally {
             synchronized (this) {
                 notBeforeMs = shard.broker().timeMs() + pauseMs;
+                nextRequestMs = shard.broker().timeMs() + REQUEST_PAUSE_MS;
                 run = null;
             }
         }
@@ -288,10 +327,14 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
 
     @Override
     public synchronized BackupStatus stop() {
+        stopRunning();
+        return status();
+    }
+
+    private synchronized void stopRunning() {
         if (run != null) {
             run.pacer.stop();
         }
-        return status();
     }
 
     @Override
@@ -311,10 +354,23 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
 
     @Override
     public Entries readLog(long pin, long position, int bytesMax) {
+        checkReadBytes(bytesMax);
+        return entries(pins.read(pin, log -> log.read(position, bytesMax)));
+    }
+
+    @Override
+    public Entries readEntries(long position, int bytesMax) {
+        checkReadBytes(bytesMax);
+        return entries(pins.readOnce(position, bytesMax));
+    }
+
+    private static void checkReadBytes(int bytesMax) {
         if (bytesMax < 1 || bytesMax > READ_BYTES_MAX) {
             throw AdminException.invalid("bytes: " + bytesMax + " (expected: 1.." + READ_BYTES_MAX + ")");
         }
-        LogPin.Run read = pins.read(pin, log -> log.read(position, bytesMax));
+        }
+
+    private static Entries entries(LogPin.Run read) {
         int checksum = BackupPiece.checksum(read.bytes(), read.bytes().length);
         return new Entries(read.bytes(), checksum, read.isCorrupt(), read.lastPosition(), read.lastChecksum());
     }
@@ -387,6 +443,33 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
                 nowMs);
     }
 
+    @Override
+    public Site follow(String destination, int standbyLevel) {
+        requireMetadataShard();
+        checkLength(destination.length());
+        if (site.site() == null && shard.node().router().metadata().isReplicated()) {
+            identifyFirstTimeline();
+        }
+        return site.follow(idOf(destination), destination, standbyLevel);
+    }
+
+    @Override
+    public @Nullable Site site() {
+        return site.site();
+    }
+
+    @Override
+    public ShardEnd end() {
+        return pins.end();
+    }
+
+    @Override
+    public String fence(String replaced, String successor) {
+        String winner = site.fence(replaced, successor);
+        stopRunning();
+        return winner;
+    }
+
     private static void checkLength(int length) {
         if (length > TEXT_CHARS_MAX) {
             throw AdminException.invalid(
@@ -420,6 +503,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
             isClosed = true;
             running = run;
         }
+        Optional.ofNullable(continuous).ifPresent(ContinuousBackup::stop);
         try {
             if (running != null) {
                 running.pacer.stop();

@@ -911,6 +911,11 @@ public final class CommitLog implements AutoCloseable {
         return LogPin.of(this, files, openPins, checkpoints, directory, deferredDeletion::released);
     }
 
+    /** Like {@link #pin}, for a reader that needs no checkpoint. Thread-safe. */
+    public LogPin pinEntries() {
+        return LogPin.ofEntries(this, files, openPins);
+    }
+
     // ---- positions and readers: any thread
 
     /** Returns the position after the last published record. Thread-safe. */

@@ -22,6 +22,9 @@ public final class DataFormat {
     /** The file that exists while a restore writes the directory. */
     public static final String RESTORING = "restore.incomplete";
 
+    /** The file that exists until a standby's promotion is complete. */
+    public static final String FOLLOWING = "standby.properties";
+
     /** The file that exists while a forced recovery detaches the shards from their cluster. */
     public static final String RESCUING = "rescue.incomplete";
 
@@ -98,6 +101,10 @@ public final class DataFormat {
     public static void checkForRescue(Path directory) throws IOException {
         if (Files.exists(directory.resolve(RESTORING))) {
             throw new LogOpenException(directory + ": its restore has not finished; repeat the 'tern restore' command");
+        }
+        if (Files.exists(directory.resolve(FOLLOWING))) {
+            throw new LogOpenException(directory + " belongs to a standby. Start it with --standby; to serve its data,"
+                    + " then run 'tern standby promote'");
         }
         if (Files.exists(directory.resolve(CHANGING_ADDRESSES))) {
             throw new LogOpenException(

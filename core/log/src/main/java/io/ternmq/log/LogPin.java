@@ -116,6 +116,14 @@ public final class LogPin implements AutoCloseable {
         }
     }
 
+    /** Like {@link #of}, without {@link #bases}, so that no checkpoint is read. */
+    static LogPin ofEntries(CommitLog log, SegmentFiles files, OpenPins openPins) {
+        LogPin pin = new LogPin(log, files, openPins);
+        openPins.add(pin);
+        pin.listSegments(log.committedPosition());
+        return pin;
+    }
+
     private void listSegments(long end) {
         extents.clear();
         endPosition = end;

@@ -17,6 +17,7 @@ import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendCommand;
@@ -33,6 +34,7 @@ import io.ternmq.shard.lease.Leases;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.GroupPut;
 import io.ternmq.shard.record.RecordOutput;
+import io.ternmq.shard.record.StateChanged;
 import io.ternmq.shard.record.TopicDeleted;
 import io.ternmq.shard.record.TopicPut;
 import io.ternmq.shard.record.TransactionEnded;
@@ -84,6 +86,9 @@ final class Batch implements Decision, StagedChanges.Target {
 
     private @Nullable Command waiting;
     private boolean begun;
+    /** Mirrors {@link SiteFence#KEY}, which every send would otherwise look up. */
+    private boolean isFenced;
+
 
     /** The id range of the current command's last message, or 0. */
     private long idRangeHash;
@@ -128,6 +133,7 @@ final class Batch implements Decision, StagedChanges.Target {
         this.leases = leases;
         this.epochs = epochs;
         this.errorHandler = errorHandler;
+        this.isFenced = state.table().contains(SiteFence.KEY);
     }
 
     void clear(long timeMs) {
@@ -240,6 +246,17 @@ final class Batch implements Decision, StagedChanges.Target {
         yielded.forEach(command -> command.reject(ErrorCode.STOPPED, reason));
         completed.addAll(yielded);
         yielded.clear();
+    }
+
+    boolean isFenced() {
+        return isFenced;
+    }
+
+    /** Stops the commands that do not ask {@link #admitsChange}, such as the shard's own. */
+    private void requireUnfenced() {
+        if (isFenced) {
+            throw new RejectedException(ErrorCode.READ_ONLY, SiteFence.REJECTION);
+        }
     }
 
     boolean hasRecords() {
@@ -385,6 +402,10 @@ final class Batch implements Decision, StagedChanges.Target {
 
     @Override
     public boolean admitsChange(Command command) {
+        if (isFenced) {
+            command.reject(ErrorCode.READ_ONLY, SiteFence.REJECTION);
+            return false;
+        }
         String readOnlyReason = log.readOnlyReason();
         if (readOnlyReason != null) {
             command.reject(ErrorCode.READ_ONLY, "shard: read-only: " + readOnlyReason);
@@ -395,6 +416,7 @@ final class Batch implements Decision, StagedChanges.Target {
 
     @Override
     public void append(ControlRecord record) {
+        requireUnfenced();
         if (record instanceof TopicPut put) {
             LegacyNames.requireTopic(put.config().name(), featureLevel());
         } else if (record instanceof GroupPut put) {
@@ -429,6 +451,9 @@ final class Batch implements Decision, StagedChanges.Target {
         if (!(record instanceof TopicPut)) {
             state.apply(record, position);
         }
+        if (record instanceof StateChanged change && change.id().kind() == StateKind.SITE_FENCE) {
+            isFenced = true;
+        }
         if (record instanceof TopicDeleted deleted) {
             for (int queueNo : deleted.queueNos()) {
                 waiters.wakeAll(queueNo);
@@ -457,6 +482,7 @@ final class Batch implements Decision, StagedChanges.Target {
 
     @Override
     public void append(EncodedMessage message, int queueNo) {
+        requireUnfenced();
         if (messageRejection != null) {
             throw messageRejection.get();
         }

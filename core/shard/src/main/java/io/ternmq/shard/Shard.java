@@ -18,6 +18,8 @@ import io.ternmq.protocol.access.Quotas;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.message.MessageRecord;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.ShardSettings.Flush;
 import io.ternmq.shard.catalog.Catalog;
@@ -410,6 +412,24 @@ public final class Shard implements AutoCloseable {
     /** Pins the committed log for a backup. Callable from any broker thread. */
     public LogPin pinLog() throws IOException {
         return log.pin();
+    }
+
+    /** Like {@link #pinLog}, without the checkpoints. */
+    public LogPin pinEntries() {
+        return log.pinEntries();
+    }
+
+    /**
+     * Returns the committed end of the log, once no power failure can take it back. Thread-safe; may block on the disk.
+     *
+     * @throws RejectedException if the shard is closed
+     */
+    public long durableEnd() {
+        long end = log.committedPosition();
+        if (!isReplicated() && log.durablePosition() < end && !log.readIfOpen(CommitLog::fsync)) {
+            throw new RejectedException(ErrorCode.STOPPED, "shard: closed");
+        }
+        return end;
     }
 
     public RecoveryReport recoveryReport() {

@@ -302,6 +302,9 @@ final class ShardLoop {
         if (unwritten) {
             return retryWriteMs;
         }
+        if (batch.isFenced()) {
+            return nowMs + Deadlines.TICK_MS; // the other tasks stay due for ever
+        }
         long nextMs = Math.min(housekeeping.nextMs(), Math.min(delayed.nextDueMs(), timed.nextDueMs()));
         nextMs = Math.min(nextMs, Math.min(transactions.nextDueMs(), leases.nextMs(nowMs)));
         return waiters.isEmpty() ? nextMs : Math.min(nextMs, nowMs + Deadlines.TICK_MS);
@@ -462,7 +465,7 @@ final class ShardLoop {
         clockSkewMonitor.check(nowMs);
         batch.clear(nowMs);
         writers = 0;
-        if (retentionTask.needsWholeRound()) {
+        if (retentionTask.needsWholeRound() && !batch.isFenced()) {
             retentionTask.reclaim(nowMs, batch::add);
             commit();
             return 1 + housekeeping.work(nowMs);
@@ -541,7 +544,7 @@ final class ShardLoop {
     }
 
     private boolean isReadOnly() {
-        return log.readOnlyReason() != null;
+        return log.readOnlyReason() != null || batch.isFenced();
     }
 
     private boolean hasRoom() {
@@ -558,6 +561,9 @@ final class ShardLoop {
                 break;
             }
             timelyCount--;
+            if (command instanceof SiteFence) {
+                prepareFence();
+            }
             batch.add(command);
             count++;
             if (command.heldBytes() > 0) {
@@ -565,6 +571,17 @@ final class ShardLoop {
             }
         }
         return count;
+    }
+
+    /** Writes what a shutdown would, so that the next site repeats no delivery and starts no epoch. */
+    private void prepareFence() {
+        if (!isReadOnly() && log.hasSpace(Decision.RECORDS_BYTES, true)) {
+            leases.end();
+            epochs.end(executor);
+            housekeeping.flushProgress(executor);
+            rejectWaiting(SiteFence.REJECTION);
+            needsFsync |= !syncFlush && !opened.isReplicated();
+        }
     }
 
     private boolean hasTimelyCommand() {

@@ -3,8 +3,10 @@ package io.ternmq.s3;
 import io.ternmq.s3.S3Http.Response;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpRequest;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -69,7 +71,22 @@ final class S3Client {
 
     /** Uploads an object. The server verifies the bytes against the hash in the request's signature. */
     void put(String name, byte[] bytes, int length) throws IOException {
-        Response response = request("PUT", path(name), bytes, length, TEXT_BYTES_MAX);
+        requireEncrypted(request("PUT", path(name), bytes, length, TEXT_BYTES_MAX));
+    }
+
+    /** Like {@link #put}, but returns false instead of replacing an object. */
+    boolean create(String name, byte[] bytes) throws IOException {
+        Map<String, String> headers = uploadHeaders(bytes, bytes.length);
+        headers.put("if-none-match", "*");
+        try {
+            requireEncrypted(request("PUT", path(name), headers, bytes, bytes.length, TEXT_BYTES_MAX));
+            return true;
+        } catch (FileAlreadyExistsException exists) {
+            return false;
+        }
+    }
+
+    private void requireEncrypted(Response response) throws IOException {
         // Some providers confirm the encryption under a prefix of their own, such as x-oss-.
         if (address.parameters().containsKey(S3Address.SSE)
                 && response.headers().map().keySet().stream().noneMatch(ENCRYPTED.asMatchPredicate())) {
@@ -164,9 +181,13 @@ final class S3Client {
     }
 
     private Response request(String method, String rest, byte[] body, int length, int bytesMax) throws IOException {
+        return request(method, rest, method.equals("PUT") ? uploadHeaders(body, length) : Map.of(), body, length, bytesMax);
+    }
+
+    private Response request(String method, String rest, Map<String, String> headers, byte[] body, int length, int bytesMax) throws IOException {
         URI uri = address.uri(rest);
         String bodyHash = S3Signature.hash(body, length);
-        Map<String, String> headers = method.equals("PUT") ? uploadHeaders(body, length) : Map.of();
+        
         S3Http.Attempt signed = () -> {
             HttpRequest.Builder request =
                     HttpRequest.newBuilder(uri).method(method, HttpRequest.BodyPublishers.ofByteArray(body, 0, length));
@@ -180,6 +201,9 @@ final class S3Client {
         String problem = response.describe();
         if (problem.contains("NoSuchKey")) {
             throw new NoSuchFileException(uri.getPath());
+        }
+        if (response.status() == HttpURLConnection.HTTP_PRECON_FAILED) {
+            throw new FileAlreadyExistsException(uri.getPath());
         }
         if (problem.contains("InvalidObjectState")) {
             throw new IOException(uri.getPath() + " is archived; restore the bucket's archived objects with its"

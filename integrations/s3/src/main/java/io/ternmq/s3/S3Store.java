@@ -154,6 +154,11 @@ final class S3Store implements BackupStore {
     }
 
     @Override
+    public boolean create(String name, byte[] bytes) throws IOException {
+        return client.create(name, bytes);
+    }
+
+    @Override
     public void delete(Collection<String> names) throws IOException {
         for (String name : names) {
             renew();

@@ -1,5 +1,7 @@
 package io.ternmq.server.cli;
 
+import io.ternmq.backup.PendingFence;
+import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.terminal.Console;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.StopSignal;
@@ -13,13 +15,16 @@ import io.ternmq.server.settings.AdvertisedHostResolver;
 import io.ternmq.server.settings.ServerConfig;
 import io.ternmq.server.settings.ServerSetting;
 import io.ternmq.server.settings.SettingException;
+import io.ternmq.server.settings.StandbyPlan;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.SystemNanoClock;
 import org.jspecify.annotations.Nullable;
 
 /** {@code tern server}: runs until the process receives a stop signal. */
@@ -92,15 +97,43 @@ final class ServerCommand {
     }
 
     private int serve(ServerArguments parsed) throws IOException {
+        Path data = Path.of(parsed.settings().get(ServerSetting.DATA_DIR));
+        if (!parsed.settings().get(ServerSetting.STANDBY_SOURCE).isEmpty()) {
+            return serveStandby(parsed);
+        }
+        if (PendingFence.exists(data)) {
+            throw new IOException(data + ": its first site is not fenced yet. Start it with the same --standby as before; if"
+                    + " that site is gone for good, delete " + PendingFence.file(data));
+        }
         if (!parsed.settings().get(ServerSetting.STORE_URL).isEmpty()) {
             return StoreCommand.serve(parsed, console);
         }
         return ServerSetting.isInCluster(parsed.settings())
                 ? NodeCommand.serve(parsed, console)
-                : serveStandalone(parsed);
+                : serveStandalone(parsed, () -> {});
     }
 
-    private int serveStandalone(ServerArguments parsed) throws IOException {
+    private int serveStandby(ServerArguments parsed) throws IOException {
+        var context = new CommandContext(console, clock, SystemNanoClock.INSTANCE, new ServerCommandParts());
+        try (var run = new StandbyRun(StandbyPlan.of(parsed.settings()), context)) {
+            try (var signal = new StopSignal()) {
+                if (!run.follow(signal::isStopped, parsed.json()) || signal.isStopped()) {
+                    return ExitStatus.OK;
+                }
+            }
+            if (ServerSetting.isInCluster(parsed.settings())) {
+                run.onServing(); // the node waits for the others
+                return NodeCommand.serve(parsed, console);
+            }
+            return serveStandalone(parsed, run::onServing);
+        }
+    }
+
+    private interface Listener {
+        void onServing() throws IOException;
+    }
+
+    private int serveStandalone(ServerArguments parsed, Listener listener) throws IOException {
         try (var signal = new StopSignal()) {
             try {
                 AdvertisedHostResolver.await(parsed.settings(), signal::isStopped);
@@ -108,19 +141,20 @@ final class ServerCommand {
                 console.err().println("tern server: " + e.getMessage());
                 return ExitStatus.OK;
             }
-            serveUntil(signal, parsed);
+            serveUntil(signal, parsed, listener);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
         return ExitStatus.OK;
     }
 
-    private void serveUntil(StopSignal signal, ServerArguments parsed) throws IOException, InterruptedException {
+    private void serveUntil(StopSignal signal, ServerArguments parsed, Listener listener) throws IOException, InterruptedException {
         try (TernServer server = TernServer.start(parsed.settings())) {
             var serverBanner = new ServerBanner(server);
             console.out().println(parsed.json() ? serverBanner.json() : serverBanner.text());
             console.out().flush();
-            signal.await();
+            listener.onServing();
+signal.await();
             console.err().println("tern server: stopping");
         }
     }

@@ -69,6 +69,15 @@ final class ServerCommandParts implements ServerParts {
     }
 
     @Override
+    public Map<String, Supplier<CommandLine>> standby(CommandContext context) {
+        Map<String, Supplier<CommandLine>> commands = new LinkedHashMap<>();
+        commands.put("status", () -> new CommandLine(new StandbyStatusCommand(context)));
+        commands.put("promote", () -> new CommandLine(new StandbyPromoteCommand(context)));
+        commands.put("tail", () -> new CommandLine(new StandbyTailCommand(context)));
+        return commands;
+    }
+
+    @Override
     public CommandLine version(CommandContext context) {
         return new CommandLine(new VersionCommand(context));
     }

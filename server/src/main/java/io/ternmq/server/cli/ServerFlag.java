@@ -16,6 +16,7 @@ enum ServerFlag {
     CLUSTER("--cluster", "A,B,C", "bootstrap a cluster with these nodes (HOST:PORT), including this one"),
     JOIN("--join", "A", "join the cluster that node A (HOST:PORT) belongs to"),
     STORE("--store", "JDBC_URL", "serve the queue in this database: console and REST, no other protocol"),
+    STANDBY("--standby", "SOURCE", "follow this backup destination, or the site at tern://HOST:PORT, until promoted"),
     CONFIG("--config", "FILE", "properties file with settings, or a key in a registry: consul://HOST/KEY"),
     SET("--set", "KEY=VALUE", "one setting; may be repeated");
 
@@ -50,6 +51,7 @@ enum ServerFlag {
         return switch (this) {
             case DATA -> List.of(ServerSetting.DATA_DIR);
             case STORE -> List.of(ServerSetting.STORE_URL);
+ case STANDBY -> List.of(ServerSetting.STANDBY_SOURCE);
             case PORT ->
                 List.of(
                         ServerSetting.NAME_SERVER_PORT,

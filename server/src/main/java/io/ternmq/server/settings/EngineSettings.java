@@ -37,6 +37,8 @@ public final class EngineSettings {
 
     private static final int MQTT_PORT = 1883;
     private static final int MQTT_TLS_PORT = 8883;
+    private static final long CONTINUOUS_INTERVAL_MS = TimeUnit.HOURS.toMillis(1);
+    private static final int CONTINUOUS_KEEP = 48;
 
     private EngineSettings() {}
 
@@ -62,15 +64,22 @@ public final class EngineSettings {
 
     /** @throws SettingException if the settings contradict each other, or the destination is invalid */
     static BackupSettings backups(ServerConfig config) {
+ boolean isContinuous = config.get(ServerSetting.BACKUP_CONTINUOUS);
         try {
             return new BackupSettings(
                     config.get(ServerSetting.BACKUP_DESTINATION),
-                    config.get(ServerSetting.BACKUP_INTERVAL),
-                    config.get(ServerSetting.BACKUP_KEEP),
-                    config.get(ServerSetting.BACKUP_RATE));
+                    backupIntervalMs(config),
+ isContinuous && !config.isSet(ServerSetting.BACKUP_KEEP) ? CONTINUOUS_KEEP : config.get(ServerSetting.BACKUP_KEEP),
+ config.get(ServerSetting.BACKUP_RATE), isContinuous);
         } catch (IllegalArgumentException invalid) {
             throw new SettingException(String.valueOf(invalid.getMessage()));
         }
+    }
+
+    private static long backupIntervalMs(ServerConfig config) {
+        return config.get(ServerSetting.BACKUP_CONTINUOUS) && !config.isSet(ServerSetting.BACKUP_INTERVAL)
+                ? CONTINUOUS_INTERVAL_MS
+                : config.get(ServerSetting.BACKUP_INTERVAL);
     }
 
     /** @return a new budget; the shards of a node must share one */
@@ -104,7 +113,7 @@ public final class EngineSettings {
                 retentionMs,
                 retentionBytes == 0 ? Long.MAX_VALUE : retentionBytes,
                 config.isSet(ServerSetting.BACKUP_GRACE) ? graceMs : Math.min(graceMs, retentionMs),
-                config.get(ServerSetting.BACKUP_INTERVAL) > 0,
+                backupIntervalMs(config) > 0,
                 config.get(ServerSetting.ERASURE_TIME));
         var checkpoint = new LogSettings.CheckpointInterval(
                 config.get(ServerSetting.CHECKPOINT_SIZE), config.get(ServerSetting.CHECKPOINT_INTERVAL));

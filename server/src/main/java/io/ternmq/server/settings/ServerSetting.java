@@ -906,10 +906,16 @@ public final class ServerSetting {
             "backup.interval",
             Quantity.shortTime(SECOND_MS, TEN_YEARS_MS).orZeroFor("no schedule"),
             "0",
-            "Time between scheduled backups.");
+            "Time between scheduled backups. Unless set, 1h with backup.continuous.");
+
+    public static final Setting<Boolean> BACKUP_CONTINUOUS = define(
+            "backup.continuous",
+            new YesNo(),
+            "false",
+            "Whether new messages and changes go to backup.destination twice a second, for a standby or a restore.");
 
     public static final Setting<Integer> BACKUP_KEEP = define(
-            "backup.keep", new WholeNumber(1, BackupSettings.KEEP_MAX, "all"), "7", "Number of backups to keep.");
+            "backup.keep", new WholeNumber(1, BackupSettings.KEEP_MAX, "all"), "7", "Number of backups to keep. Unless set, 48 with backup.continuous.");
 
     public static final Setting<Long> BACKUP_RATE = define(
             "backup.rate",
@@ -930,6 +936,32 @@ public final class ServerSetting {
             "false",
             "Whether other machines may run 'tern backup DEST' without a token, until the first user exists. They"
                     + " can then read the whole log, but not access.key. Not allowed with access=off.");
+
+    public static final Setting<String> STANDBY_SOURCE = define(
+            "standby.source",
+            new Text(
+                    text -> text.chars().noneMatch(Character::isISOControl),
+                    "a directory, a bucket's URL, tern://HOST:PORT or http://HOST:PORT, or empty"),
+            "",
+            "Makes the server a standby of the site that writes this backup destination, or that has this address.");
+
+    public static final Setting<String> STANDBY_HISTORY = define(
+            "standby.history",
+            Text.matching("[0-9a-f]{16}-\\d{1,9}(-[0-9a-f]{1,8})?", "a history that 'tern backup list' shows").orEmpty(),
+            "",
+            "The history to follow, if standby.source holds the backups of several.");
+
+    public static final Setting<String> STANDBY_CREDENTIALS = define(
+            "standby.credentials",
+            new Text(text -> text.chars().noneMatch(Character::isISOControl), "a file path, or empty"),
+            "",
+            "File with an administrator's credentials, if standby.source is the address of a site with users.");
+
+    public static final Setting<String> STANDBY_TRUST = define(
+            "standby.trust",
+            new Text(text -> text.chars().noneMatch(Character::isISOControl), "a file path, java, or empty"),
+            "",
+            "Connects to the address in standby.source with TLS, and trusts the certificates in this PEM file.");
 
     public static final Setting<Long> TRANSACTION_TIMEOUT = define(
             "transaction.timeout",

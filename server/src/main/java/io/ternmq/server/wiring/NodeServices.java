@@ -4,6 +4,7 @@ import io.ternmq.Credentials;
 import io.ternmq.alert.LeaderlessAlerts;
 import io.ternmq.alert.NodeAlerts;
 import io.ternmq.backup.BackupSettings;
+import io.ternmq.backup.FenceCheck;
 import io.ternmq.backup.ShardBackups;
 import io.ternmq.broker.schedule.ShardScheduleStore;
 import io.ternmq.cluster.config.ShardSpec;
@@ -71,6 +72,7 @@ public final class NodeServices implements AutoCloseable {
     private final ShardMqtt mqtt = new ShardMqtt();
     private final PerShard<ShardBackups> backups;
     private final BackupSettings backupSettings;
+    private final FenceCheck fenceCheck;
     private final PerShard<ScheduleService> schedules = new PerShard<>(
             shard -> ShardScheduleStore.service(shard.broker(), shard.identity().produceOptions(), null));
 
@@ -96,6 +98,7 @@ public final class NodeServices implements AutoCloseable {
         QuotaExchange.start(node);
         this.listeners = new ListenerDirectory(node, nanoClock);
         this.backupSettings = plan.backups();
+        this.fenceCheck = new FenceCheck(backupSettings, node);
         this.backups =
                 new PerShard<>(shard -> new ShardBackups(shard, plan.backups(), () -> admin().as(AdminCaller.OWNER)));
         this.settings = settings;
@@ -149,7 +152,11 @@ public final class NodeServices implements AutoCloseable {
         return settings;
     }
 
-    Messaging messaging() {
+    FenceCheck fenceCheck() {
+ return fenceCheck;
+ }
+
+ Messaging messaging() {
         return messaging;
     }
 

@@ -30,11 +30,16 @@ public final class AtomicFile {
      * @throws FileAlreadyExistsException if the file exists
      */
     public static void create(Path file, String text) throws IOException {
+        create(file, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** See {@link #create(Path, String)}. */
+    public static void create(Path file, byte[] content) throws IOException {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new FileAlreadyExistsException(file.toString());
         }
         Path temporary = uniqueTemporary(file);
-        write(file, temporary, text.getBytes(StandardCharsets.UTF_8), () -> {
+        write(file, temporary, content, () -> {
             try {
                 Files.createLink(file, temporary); // unlike a rename, this never replaces a file
             } catch (FileAlreadyExistsException exists) {

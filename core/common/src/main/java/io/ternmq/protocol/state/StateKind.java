@@ -47,6 +47,9 @@ public enum StateKind {
     RESTORE_ID(34),
     RESTORE_POINT(35),
     RETENTION_HOLD(36),
+    SITE(200),
+    SITE_FENCE(201),
+    STANDBY_LEVEL(202),
     FORWARD_CURSOR(130),
     FORWARD_MARK(131),
 

@@ -91,7 +91,9 @@ public enum Feature {
     /** A send between nodes has options, and a shard acts on all of them. */
     SEND_OPTIONS(FeatureLevel.V0_5),
     /** A delayed or half message, or a schedule, names the quota that it counts against. */
-    PAYERS(FeatureLevel.V0_5);
+    PAYERS(FeatureLevel.V0_5),
+    /** A site has an id, a standby can follow it, and the standby's promotion fences it. */
+    STANDBY(FeatureLevel.V0_5);
 
     private final FeatureLevel firstLevel;
 

@@ -63,6 +63,11 @@ public final class EntryView {
         return intAt(EntryLayout.TABLE_OFFSET);
     }
 
+    /** Returns false for an entry that is older than {@link EntryLayout#BEGINS_SEGMENT}. */
+    public boolean beginsSegment() {
+        return (buffer.getShort(at + EntryLayout.FEATURE_LEVEL, BIG_ENDIAN) & EntryLayout.BEGINS_SEGMENT) != 0;
+    }
+
     public int recordCount() {
         return intAt(EntryLayout.RECORD_COUNT);
     }

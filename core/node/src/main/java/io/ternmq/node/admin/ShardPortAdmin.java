@@ -56,7 +56,7 @@ public final class ShardPortAdmin {
     /** The empty name asks for the server's shards and capabilities. */
     private static final Set<String> OPEN_OPERATIONS = Set.of("", "monitor.health");
 
-    /** What {@code tern backup DEST} calls, except for reading the key. */
+    /** What {@code tern backup DEST} and a standby call, except for reading the key. */
     private static final Set<String> BACKUP_OPERATIONS = Set.of(
             "backups.status",
             "backups.pin",
@@ -66,7 +66,12 @@ public final class ShardPortAdmin {
             "backups.release",
             "backups.copied",
             "backups.report",
-            "backups.complete");
+            "backups.complete",
+            "backups.follow",
+            "backups.site",
+            "backups.end",
+            "backups.readEntries",
+            "backups.fence");
 
     private final NodeAdmin admin;
     private final AdminDispatcher dispatcher;

@@ -140,6 +140,14 @@ final class Events extends Part {
         startApplication();
     }
 
+    /** A planned switch, which may repeat no more than a restart. */
+    void switchSite() throws IOException {
+        stopApplication();
+        program.endDeployment();
+        run.server().switchSite(newDirectory());
+        startApplication();
+    }
+
     /** Copies the topics to an embedded queue, which must then hold what the ledger has. */
     void copy() {
         program.transactions.decideAll();

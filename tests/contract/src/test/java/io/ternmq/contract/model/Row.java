@@ -74,6 +74,8 @@ enum Row {
     CRASH(Kind.EVENT),
     RESTART(Kind.EVENT),
     RESTORE(Kind.EVENT),
+    /** A standby follows the continuous backup, and replaces the server. */
+    SITE_SWITCH(Kind.EVENT, Feature.STANDBY),
     COPY(Kind.EVENT),
     /** All connections to the database break, and the new primary has every commit. */
     DATABASE_FAILOVER(Kind.EVENT),

@@ -1,27 +1,38 @@
 package io.ternmq.contract.model;
 
 import io.ternmq.Credentials;
+import io.ternmq.backup.Feed;
+import io.ternmq.backup.Promotion;
+import io.ternmq.backup.Standby;
 import io.ternmq.contract.Link;
 import io.ternmq.fixtures.FreePorts;
 import io.ternmq.server.TernServer;
 import io.ternmq.server.cli.InProcessTern;
+import io.ternmq.server.settings.EngineSettings;
 import io.ternmq.server.settings.ServerConfig;
 import io.ternmq.server.settings.SettingsReader;
+import io.ternmq.web.SecretKeyFile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.SystemNanoClock;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /** The in-process server of one run, with the settings and users that its rows need. */
@@ -99,7 +110,8 @@ final class Server implements AutoCloseable {
         values.put("http.enabled", rows.contains(Row.HTTP));
         values.put("http.port", httpPort());
         values.put("access", hasUsers() ? "required" : "auto");
-        if (rows.contains(Row.RESTORE)) {
+        values.put("backup.continuous", rows.contains(Row.SITE_SWITCH));
+ if (rows.contains(Row.RESTORE) || rows.contains(Row.SITE_SWITCH)) {
             values.put("backup.destination", backups());
         }
         if (rows.contains(Row.SHORT_RETENTION)) {
@@ -180,6 +192,22 @@ final class Server implements AutoCloseable {
 
     Path data() {
         return data;
+    }
+
+    /** Promotes a new standby in the directory, and starts the server there. */
+    void switchSite(Path directory) throws IOException {
+        Files.createDirectories(directory);
+        if (Files.exists(data.resolve("access.key"))) {
+            Files.copy(data.resolve("access.key"), directory.resolve("access.key"));
+        }
+        var key = new SecretKeyFile(directory.resolve("access.key"));
+        EpochClock clock = SystemEpochClock.INSTANCE;
+        try (Standby standby = Objects.requireNonNull(Standby.start(
+                directory, Feed.ofStore(backups().toString(), "", clock), EngineSettings.shard(settings()), offered -> key.reload(), clock, SystemNanoClock.INSTANCE))) {
+            Awaitility.await().atMost(Duration.ofMinutes(1)).until(standby::status, status -> status.state().equals("following"));
+            standby.promote(Promotion.Mode.PLANNED);
+        }
+        restartIn(directory);
     }
 
     /** Stops the server, and starts it on a directory, which may be the same. */

@@ -10,6 +10,6 @@ public interface ShardBackupAdmin extends BackupAdmin {
     /** Returns the metrics; none before the first backup or attempt. */
     List<MetricsSnapshot.Family> metrics();
 
-    /** Returns the problem of a failed backup, if there is one. Does not block. Call it on the metadata shard. */
+    /** Returns the problems of a failed or lagging backup. Does not block. Call it on the metadata shard. */
     List<HealthProblem> failures();
 }

@@ -103,6 +103,7 @@ final class ShardCluster implements ClusterAdmin {
         } else if (level == status.level()) {
             return false;
         }
+        StandbyLevel.requireSupport(broker.catalog().table(), level, broker.timeMs());
         FeatureLevel wanted = FeatureLevel.of(level);
         boolean unused = ShardAccess.await(broker.cluster().requireSupport(wanted));
         LOG.info("Finalizing the upgrade to feature level {}", level);

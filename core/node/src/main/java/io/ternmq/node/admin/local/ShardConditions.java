@@ -10,6 +10,7 @@ import io.ternmq.broker.core.Follower;
 import io.ternmq.node.LocalShard;
 import io.ternmq.shard.ShardSpace;
 import io.ternmq.shard.ShardStats;
+import io.ternmq.shard.SiteFence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,9 @@ record ShardConditions(LocalShard shard, AdminSettings settings) {
         String readOnly = broker.readOnlyReason();
         if (readOnly != null) {
             problems.add(problem(ProblemKind.READ_ONLY, "read-only: " + readOnly));
+        }
+        if (broker.catalog().table().contains(SiteFence.KEY)) {
+            problems.add(problem(ProblemKind.SITE_FENCED, "fenced: a standby was promoted, and has replaced this site"));
         }
         if (stats.corruptionCount() > 0) {
             problems.add(problem(

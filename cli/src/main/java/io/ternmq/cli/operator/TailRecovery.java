@@ -1,0 +1,96 @@
+package io.ternmq.cli.operator;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.TernMQ;
+import io.ternmq.admin.NameEscaping;
+import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.command.ServerOptions;
+import io.ternmq.cli.copy.CopyCount;
+import io.ternmq.cli.copy.CopyEndpoint;
+import io.ternmq.cli.copy.Keep;
+import io.ternmq.cli.copy.QueueCopy;
+import io.ternmq.cli.copy.TopicAppend;
+import io.ternmq.runtime.EngineMQ;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** Finds the messages that a replaced site has stored after its standby's last round, and appends them to the new site. */
+public final class TailRecovery implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final List<TernMQ> opened = new ArrayList<>();
+    private final List<TopicAppend.Source> sources = new ArrayList<>();
+    private final List<Long> branchTimesMs;
+    private final Consumer<String> notices;
+    private final CopyEndpoint target;
+
+    public record LostMessage(String topic, String id, Instant stored, List<String> keys, int bytes) {}
+
+    /**
+     * @param shards for each shard of the replaced site, a directory that an embedded queue can open
+     * @param branchTimesMs by shard, the time until which both sites have the same log
+     */
+    public TailRecovery(CommandContext context, ServerOptions server, List<Path> shards, List<Long> branchTimesMs) {
+        this.branchTimesMs = branchTimesMs;
+        this.notices = notice -> context.err().println("tern standby tail: " + notice);
+        try {
+            this.target = endpoint(server.api(context, Map.of()));
+            for (Path shard : shards) {
+                CopyEndpoint source = endpoint(CopyCommand.openFile(CopyCommand.FILE + shard.toAbsolutePath()));
+                sources.add(new TopicAppend.Source(QueueCopy.source(source, null), source));
+            }
+        } catch (RuntimeException e) {
+            opened.forEach(TernMQ::close);
+            throw e;
+        }
+    }
+
+    private CopyEndpoint endpoint(TernMQ queue) {
+        opened.add(queue);
+        return new CopyEndpoint(EngineMQ.engineOf(queue), TIMEOUT, false);
+    }
+
+    /** Visits the messages that the new site lacks, and returns their topics. */
+    public Set<String> list(Consumer<LostMessage> visitor) {
+        Set<String> topics = new TreeSet<>();
+        for (String topic : TopicAppend.topics(sources)) {
+            of(topic).list(message -> {
+                topics.add(topic);
+                visitor.accept(new LostMessage(
+                        NameEscaping.unescape(topic), message.id(), message.storedAt(), message.headers().keys(), message.body().length));
+            });
+        }
+        return topics;
+    }
+
+    /** Appends to the topics that {@link #list} has returned. Returns whether the new site then lacks no message. */
+    public boolean append(Set<String> topics) {
+        boolean isComplete = true;
+        for (String topic : topics) {
+            try {
+                CopyCount count = of(topic).run();
+                isComplete &= count.source() == count.target();
+            } catch (InvalidRequestException rejection) { // the other topics need not wait for this one
+                notices.accept(String.valueOf(rejection.getMessage()));
+                isComplete = false;
+            }
+        }
+        return isComplete;
+    }
+
+    private TopicAppend of(String topic) {
+        return new TopicAppend(sources, target, topic, topic, Keep.parse(null), notices).since(branchTimesMs);
+    }
+
+    @Override
+    public void close() {
+        opened.forEach(TernMQ::close);
+    }
+}

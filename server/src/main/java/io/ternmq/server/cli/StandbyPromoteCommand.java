@@ -1,0 +1,57 @@
+package io.ternmq.server.cli;
+
+import io.ternmq.backup.Promotion;
+import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.command.LeafCommand;
+import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.client.json.JsonObject;
+import picocli.CommandLine.Command;
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "promote",
+        description = {
+            "Makes the standby on this machine a server, and stops the first site from accepting sends. Loses nothing if"
+                    + " that site still runs. Returns once the server accepts clients. Repeat it after an interruption.",
+            "With --json it prints an object: planned, fenced, dataTime, history."
+        },
+        footer = {"  tern standby promote --data /var/lib/ternmq", "  tern standby promote --data /var/lib/ternmq --planned"})
+final class StandbyPromoteCommand extends LeafCommand {
+    @Option(names = "--data", paramLabel = "DIR", description = "the standby's data directory (default: ./data)")
+    private Path data = Path.of("data");
+
+    @Option(names = "--planned", description = "fail instead of losing anything")
+    private boolean isPlanned;
+
+    @Option(names = "--force", description = "promote what the standby has, even after a gap or without reaching its source")
+    private boolean isForced;
+
+    StandbyPromoteCommand(CommandContext context) {
+        super(context);
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (isPlanned && isForced) {
+            throw new UsageException("--planned, --force: both (expected: at most one of them)");
+        }
+        Promotion.Mode mode = isPlanned ? Promotion.Mode.PLANNED : isForced ? Promotion.Mode.FORCED : Promotion.Mode.NORMAL;
+        String json = new StandbyRequests(data).call(mode.name());
+        context.out().println(common.json() ? json : text(JsonObject.read(json)));
+        return ExitStatus.OK;
+    }
+
+    private static String text(JsonObject result) {
+        if (Boolean.TRUE.equals(result.toMap().get("planned"))) {
+            return "Promoted. Nothing is lost, and the first site is fenced";
+        }
+        return "Promoted, with the data until " + result.text("dataTime", "") + ". What the first site has stored since is missing"
+                + System.lineSeparator()
+                + (Boolean.TRUE.equals(result.toMap().get("fenced"))
+                        ? "The first site stops accepting sends when it reads its fence"
+                        : "The first site is not fenced yet. If it runs, stop it");
+    }
+}

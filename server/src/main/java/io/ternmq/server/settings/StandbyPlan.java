@@ -1,0 +1,49 @@
+package io.ternmq.server.settings;
+
+import io.ternmq.backup.BackupStore;
+import java.nio.file.Path;
+
+/**
+ * The settings of a standby.
+ *
+ * @param source a backup destination, or a site's address
+ * @param history empty unless the destination has several
+ * @param credentials a file; empty for none
+ * @param trust a file or {@code java}; empty for plain text
+ * @param node what the standby becomes, which is validated at the standby's start
+ */
+public record StandbyPlan(String source, String history, String credentials, String trust, NodePlan node) {
+    /** @throws SettingException if settings conflict, or one refers to a file or address that is unusable */
+    public static StandbyPlan of(ServerConfig config) {
+        var plan = new StandbyPlan(
+                config.get(ServerSetting.STANDBY_SOURCE),
+                config.get(ServerSetting.STANDBY_HISTORY),
+                config.get(ServerSetting.STANDBY_CREDENTIALS),
+                config.get(ServerSetting.STANDBY_TRUST),
+                NodePlan.of(config));
+        if (!config.get(ServerSetting.STORE_URL).isEmpty()) {
+            throw new SettingException("standby.source: set (expected: empty, since store.url is set)");
+        }
+        try {
+            if (!plan.isSite()) {
+                BackupStore unused = BackupStore.of(plan.source, () -> 0);
+            }
+        } catch (IllegalArgumentException invalid) {
+            throw new SettingException("standby.source: " + String.valueOf(invalid.getMessage()).replaceFirst("^destination: ", ""));
+        }
+        // Without the scheme, an address would pass for a directory that never gets a backup.
+        if (!plan.isSite() && plan.source.matches("[\\w.-]+:\\d+")) {
+            throw new SettingException("standby.source: '" + plan.source + "' (expected: tern://" + plan.source + ")");
+        }
+        return plan;
+    }
+
+    /** Returns whether the source is the first site itself. */
+    public boolean isSite() {
+        return source.matches("(tern|https?)://.*");
+    }
+
+    public Path data() {
+        return node.dataDirectory();
+    }
+}

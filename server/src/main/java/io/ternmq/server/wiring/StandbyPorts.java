@@ -1,0 +1,299 @@
+package io.ternmq.server.wiring;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
+import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2HeadersFrame;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.ternmq.admin.HealthProblem;
+import io.ternmq.backup.Standby;
+import io.ternmq.client.json.JsonText;
+import io.ternmq.mqtt.MqttSettings;
+import io.ternmq.protocol.net.CannotListenException;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RemotingFrameDecoder;
+import io.ternmq.protocol.remoting.RemotingFrameEncoder;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.remoting.RemotingSettings;
+import io.ternmq.remoting.connection.RemotingLimits;
+import io.ternmq.server.settings.HttpPlan;
+import io.ternmq.server.settings.NodePlan;
+import io.ternmq.server.settings.ShardPlan;
+import io.ternmq.tls.ServerTls;
+import io.ternmq.tls.TlsDetector;
+import io.ternmq.tls.TlsInitializer;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * The ports of a standby. They serve its health and metrics, and reject everything else with the reason. Each response
+ * ends the connection, so that a client tries its next address. Kafka's port stays closed, because that protocol has no
+ * error for it. Nothing here can reach the data, so nothing needs a login.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write only ends a connection that ends anyway
+public final class StandbyPorts implements AutoCloseable {
+    public static final String REASON = "this server is a standby; connect to the first site, or run 'tern standby promote' here";
+
+    private static final int CONNECTIONS_MAX = 256;
+    private static final int CONNECTION_SECONDS_MAX = 10;
+    /** Limits what all connections together can make the standby buffer. */
+    private static final int REQUEST_BYTES_MAX = 64 * 1024;
+
+    private static final int MQTT_3_UNAVAILABLE = 3;
+    private static final int MQTT_5_UNAVAILABLE = 0x88;
+    private static final int MQTT_REASON_STRING = 0x1F;
+    private static final String GRPC_UNAVAILABLE = "14";
+
+    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("tern-standby-ports", true), NioIoHandler.newFactory());
+    private final Supplier<Standby.Status> status;
+    private final EpochClock clock;
+
+    private int connectionCount;
+    private int httpPort;
+
+    private StandbyPorts(Supplier<Standby.Status> status, EpochClock clock) {
+        this.status = status;
+        this.clock = clock;
+    }
+
+    /** @throws CannotListenException if a port is in use that the promoted server would need */
+    public static StandbyPorts open(NodePlan plan, Supplier<Standby.Status> status, EpochClock clock) {
+        var ports = new StandbyPorts(status, clock);
+        try {
+            ports.listen(plan);
+            return ports;
+        } catch (RuntimeException e) {
+            ports.close();
+            throw e;
+        }
+    }
+
+    private void listen(NodePlan plan) {
+        ShardPlan shard = plan.firstShard();
+        RemotingSettings remoting = shard.remoting();
+        for (int port : new TreeSet<>(List.of(remoting.nameServerPort(), remoting.brokerPort()))) {
+            int unused = bind(remoting.host(), port, false, remoting.tls(), List.of(), StandbyPorts::serveRemoting);
+        }
+        if (shard.isGrpcEnabled()) {
+            int unused = bind(remoting.host(), shard.grpc().port(), false, shard.grpc().tls(), List.of("h2"), StandbyPorts::serveGrpc);
+        }
+        MqttSettings mqtt = shard.mqtt();
+        if (mqtt != null) {
+            mqtt.ports().forEach(port -> bind(remoting.host(), port, true, mqtt.tls(), List.of(), line -> line.addLast(new MqttRejection())));
+        }
+        HttpPlan http = plan.http();
+        if (http != null) {
+            for (int port : http.ports().ports()) {
+                int bound = bind(http.host(), port, http.ports().allowsFallback(), http.tls(), List.of(), this::serveHttp);
+                httpPort = httpPort == 0 ? bound : httpPort;
+            }
+        }
+    }
+
+    /** Returns the first HTTP port; 0 if HTTP is disabled. */
+    public int httpPort() {
+        return httpPort;
+    }
+
+    private int bind(String host, int port, boolean mayFallBack, ServerTls tls, List<String> alpn, Consumer<ChannelPipeline> protocol) {
+        var detector = new TlsDetector(tls, alpn, clock::time, TlsInitializer.OWN_THREAD, rejection -> {});
+        ChannelFuture bound = new ServerBootstrap()
+                .group(loop)
+                .channel(NioServerSocketChannel.class)
+                .childHandler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        admit(channel, detector, protocol);
+                    }
+                })
+                .bind(host, port)
+                .awaitUninterruptibly();
+        if (bound.isSuccess()) {
+            return ((InetSocketAddress) bound.channel().localAddress()).getPort();
+        } else if (mayFallBack) {
+            return bind(host, 0, false, tls, alpn, protocol);
+        }
+        throw new CannotListenException(host, port, bound.cause());
+    }
+
+    private void admit(Channel channel, TlsDetector detector, Consumer<ChannelPipeline> protocol) {
+        if (connectionCount >= CONNECTIONS_MAX) {
+            channel.close();
+            return;
+        }
+        connectionCount++;
+        Future<?> deadline = channel.eventLoop().schedule(() -> channel.close(), CONNECTION_SECONDS_MAX, TimeUnit.SECONDS);
+        channel.closeFuture().addListener(closed -> {
+            connectionCount--;
+            deadline.cancel(false);
+        });
+        boolean isLoopback = channel.remoteAddress() instanceof InetSocketAddress from && from.getAddress().isLoopbackAddress();
+        channel.pipeline().addLast(detector.newHandler(isLoopback, any -> true), new RequestLimit());
+        protocol.accept(channel.pipeline());
+        channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void exceptionCaught(ChannelHandlerContext context, Throwable malformed) {
+                context.close();
+            }
+        });
+    }
+
+    private static final class RequestLimit extends ChannelInboundHandlerAdapter {
+        private long bytes;
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            bytes += ((ByteBuf) message).readableBytes();
+            context.fireChannelRead(message);
+            if (bytes > REQUEST_BYTES_MAX) {
+                context.close();
+            }
+        }
+    }
+
+    private static void on(ChannelPipeline pipeline, BiConsumer<ChannelHandlerContext, Object> handler) {
+        pipeline.addLast(new SimpleChannelInboundHandler<>() {
+            @Override
+            protected void channelRead0(ChannelHandlerContext context, Object message) {
+                handler.accept(context, message);
+            }
+        });
+    }
+
+    private static void respond(ChannelHandlerContext context, Object response) {
+        context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+    }
+
+    private static void serveRemoting(ChannelPipeline pipeline) {
+        on(pipeline.addLast(new RemotingFrameDecoder(RemotingLimits.DEFAULT.wire())), (context, message) -> {
+            if (message instanceof RemotingFrame request) {
+                ByteBuf response = context.alloc().buffer();
+                new RemotingFrameEncoder().beginResponse(request.format(), request.opaque(), ResponseCode.SERVICE_NOT_AVAILABLE, REASON).end(response, 0);
+                request.release();
+                respond(context, response);
+            }
+        });
+    }
+
+    private static void serveGrpc(ChannelPipeline pipeline) {
+        on(pipeline.addLast(Http2FrameCodecBuilder.forServer().build()), (context, message) -> {
+            if (message instanceof Http2HeadersFrame request) {
+                Http2Headers trailers = new DefaultHttp2Headers().status("200")
+                        .set("content-type", "application/grpc").set("grpc-status", GRPC_UNAVAILABLE).set("grpc-message", REASON);
+                context.writeAndFlush(new DefaultHttp2HeadersFrame(trailers, true).stream(request.stream()))
+                        .addListener(written -> context.channel().close());
+            }
+        });
+    }
+
+    /** Answers CONNECT as soon as its protocol level has arrived. */
+    private static final class MqttRejection extends ByteToMessageDecoder {
+        @Override
+        protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+            int at = in.readerIndex() + 1;
+            while (at < in.writerIndex() && in.getByte(at) < 0) {
+                at++; // the remaining length
+            }
+            int levelAt = at + 3 <= in.writerIndex() ? at + 3 + in.getUnsignedShort(at + 1) : Integer.MAX_VALUE;
+            if (levelAt >= in.writerIndex()) {
+                return;
+            }
+            ByteBuf ack = context.alloc().buffer().writeByte(0x20);
+            if (in.getByte(levelAt) == 5) {
+                int length = REASON.length(); // short enough for lengths of one byte
+                ack.writeByte(length + 6).writeByte(0).writeByte(MQTT_5_UNAVAILABLE).writeByte(length + 3);
+                ack.writeByte(MQTT_REASON_STRING).writeShort(length).writeCharSequence(REASON, StandardCharsets.US_ASCII);
+            } else {
+                ack.writeByte(2).writeByte(0).writeByte(MQTT_3_UNAVAILABLE);
+            }
+            in.skipBytes(in.readableBytes());
+            respond(context, ack);
+        }
+    }
+
+    private void serveHttp(ChannelPipeline pipeline) {
+        on(pipeline.addLast(new HttpServerCodec(), new HttpObjectAggregator(REQUEST_BYTES_MAX)), (context, message) -> {
+            if (message instanceof FullHttpRequest request) {
+                respond(context, response(request.uri().replaceFirst("\\?.*", "")));
+            }
+        });
+    }
+
+    private FullHttpResponse response(String path) {
+        Standby.Status now = status.get();
+        return switch (path) {
+            case "/metrics" -> response(200, "text/plain; version=0.0.4", metrics(now));
+            case "/health/live" -> health(200, "UP", List.of(), List.of());
+            case "/health/standby" -> now.problems().isEmpty() && now.state().equals("following")
+                    ? health(200, "UP", List.of(), List.of())
+                    : health(503, "DOWN", List.of(now.state()), now.problems());
+            case "/health", "/health/ready", "/api/v1/health" -> health(503, "DOWN", List.of(REASON), now.problems());
+            default -> response(503, "application/problem+json", JsonText.line(Map.of(
+                    "type", "urn:ternmq:problem:standby", "title", "The server is a standby", "status", 503, "detail", REASON)));
+        };
+    }
+
+    /** A problem's detail can name the bucket, so only {@code tern standby status} and the log show it. */
+    private static FullHttpResponse health(int code, String status, List<String> reasons, List<HealthProblem> problems) {
+        List<Map<String, Object>> kinds = problems.stream()
+                .map(problem -> Map.<String, Object>of("kind", problem.kind(), "severity", problem.severity()))
+                .toList();
+        return response(code, "application/json", JsonText.line(Map.of("status", status, "reasons", reasons, "problems", kinds)));
+    }
+
+    private static String metrics(Standby.Status now) {
+        return gauge("ternmq_standby_lag_seconds", "Time since the standby last had everything of its source", now.lagMs() / 1e3)
+                + gauge("ternmq_standby_data_timestamp_seconds", "Time of the standby's newest entry", now.dataTimeMs() / 1e3)
+                + gauge("ternmq_standby_problems", "Number of the standby's problems", now.problems().size());
+    }
+
+    private static String gauge(String name, String help, double value) {
+        return String.format(Locale.ROOT, "# HELP %1$s %2$s\n# TYPE %1$s gauge\n%1$s %3$.3f\n", name, help, value);
+    }
+
+    private static FullHttpResponse response(int code, String type, String body) {
+        var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(code), Unpooled.copiedBuffer(body, StandardCharsets.UTF_8));
+        response.headers().set("content-type", type).set("connection", "close").setInt("content-length", response.content().readableBytes());
+        return response;
+    }
+
+    /** Returns once the ports are free. */
+    @Override
+    public void close() {
+        loop.shutdownGracefully(0, CONNECTION_SECONDS_MAX, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+}
