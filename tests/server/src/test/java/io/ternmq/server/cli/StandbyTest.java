@@ -107,7 +107,7 @@ class StandbyTest {
             }
             try (var cutOff = ServerFixture.start(folder.resolve("a")); TernMQ mq = TernMQ.open("tern://" + cutOff.address())) {
                 Instant unused = send(cutOff, "lost");
-                mq.schedule("job-1", Message.to("orders").body("later").delay(Duration.ofHours(1)));
+                mq.send(Message.to("orders").body("later").delay(Duration.ofHours(1)).replacing("job-1"));
             }
             assertThat(second.promote("")).isFalse();
             Instant unused = send(second.server(), "new");
