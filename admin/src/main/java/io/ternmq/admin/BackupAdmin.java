@@ -104,7 +104,8 @@ public interface BackupAdmin {
 
     /** Returns the site's identity; null if it has never had a continuous backup or a standby. */
     @Requires(Role.ADMIN)
-    @Nullable Site site();
+    @Nullable
+    Site site();
 
     /** Returns the durable end of one shard's log. It covers everything acknowledged so far, and the offsets. */
     @Requires(Role.ADMIN)

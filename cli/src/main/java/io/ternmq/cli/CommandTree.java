@@ -35,7 +35,9 @@ final class CommandTree {
             "login",
             "settings",
             "mqtt",
-            "upgrade", "transaction", "standby");
+            "upgrade",
+            "transaction",
+            "standby");
 
     private final CommandContext context;
     private final boolean isDatabase;
@@ -72,7 +74,12 @@ final class CommandTree {
         commands.put("copy", () -> OperatorCommandFactory.copy(context));
         commands.put("backup", () -> context.serverParts().backup(context));
         commands.put("restore", () -> context.serverParts().restore(context));
-        commands.put("standby", () -> family("Shows and promotes a standby, and recovers what a failover has lost.", context.serverParts().standby(context), arguments));
+        commands.put(
+                "standby",
+                () -> family(
+                        "Shows and promotes a standby, and recovers what a failover has lost.",
+                        context.serverParts().standby(context),
+                        arguments));
         commands.put("schedule", () -> TimerCommandFactory.schedule(context));
         commands.put("alert", () -> OperatorCommandFactory.alert(context));
         commands.put(

@@ -47,7 +47,9 @@ public record SettingsCheck(String starts, List<String> warnings) {
         ListenPorts.checkHost(config);
         String starts;
         if (!config.get(ServerSetting.STANDBY_SOURCE).isEmpty()) {
-            starts = "a standby in " + StandbyPlan.of(config).data().toAbsolutePath().normalize() + ", or its server once it is promoted";
+            starts = "a standby in "
+                    + StandbyPlan.of(config).data().toAbsolutePath().normalize()
+                    + ", or its server once it is promoted";
         } else if (!config.get(ServerSetting.STORE_URL).isEmpty()) {
             starts = checkStore(config);
         } else if (ServerSetting.isInCluster(config)) {

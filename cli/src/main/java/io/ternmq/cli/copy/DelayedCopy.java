@@ -7,7 +7,6 @@ import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.send.JobRequest;
-import io.ternmq.protocol.send.SendOptions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -98,7 +98,13 @@ record MessageContent(
 
     /** Returns a delayed copy that is pending under a job key. */
     static OutgoingMessage asJob(OutgoingMessage copy, JobRequest.Action action, String jobKey) {
-        return new OutgoingMessage(copy.id(), copy.message(), copy.body(), copy.reserved(), 0, copy.original(),
+        return new OutgoingMessage(
+                copy.id(),
+                copy.message(),
+                copy.body(),
+                copy.reserved(),
+                0,
+                copy.original(),
                 SendOptions.of(new JobRequest(action, jobKey, 0, "")));
     }
 

@@ -96,7 +96,9 @@ public final class TopicAppend {
      * @param timesMs by source, the time until which the target has the same log; a source without one is new
      */
     public TopicAppend since(List<Long> timesMs) {
-        sinceMs = IntStream.range(0, sources.size()).mapToObj(number -> number < timesMs.size() ? timesMs.get(number) : timesMs.get(0)).toList();
+        sinceMs = IntStream.range(0, sources.size())
+                .mapToObj(number -> number < timesMs.size() ? timesMs.get(number) : timesMs.get(0))
+                .toList();
         return this;
     }
 
@@ -106,14 +108,22 @@ public final class TopicAppend {
             present = readTarget(false, MessageContent::fingerprint);
         }
         onMissing = visitor;
-        compare(sources.stream().filter(source -> source.catalog.topics().containsKey(topic)).toList(), null);
+        compare(
+                sources.stream()
+                        .filter(source -> source.catalog.topics().containsKey(topic))
+                        .toList(),
+                null);
         onMissing = message -> {};
     }
 
     /** Returns the escaped names of the topics that can be appended, sorted. */
     public static List<String> topics(List<Source> sources) {
-        return sources.stream().flatMap(source -> source.catalog.topics().keySet().stream())
-                .filter(name -> !GroupTopics.contains(name)).distinct().sorted().toList();
+        return sources.stream()
+                .flatMap(source -> source.catalog.topics().keySet().stream())
+                .filter(name -> !GroupTopics.contains(name))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private long sinceMs(Source source) {
@@ -158,10 +168,10 @@ public final class TopicAppend {
         appended = readTarget(false, MessageContent::checksum);
         compare(having, null);
         if (sinceMs.isEmpty()) {
-var positions = new AppendedPositions(to, notices);
-        having.forEach(source -> positions.add(source, topic, partition -> qualified(source, partition)));
-        positions.commit(targets);
-}
+            var positions = new AppendedPositions(to, notices);
+            having.forEach(source -> positions.add(source, topic, partition -> qualified(source, partition)));
+            positions.commit(targets);
+        }
         if (strayCount > 0) {
             notices.accept(
                     strayCount + " ordered messages are not in the partition that their key has now, as after a change"
@@ -186,7 +196,10 @@ var positions = new AppendedPositions(to, notices);
         }
         if (missingCount > 0) {
             notices.accept(missingCount + " messages differ or are missing in the target, whose deduplication or"
-                    + " retention may have dropped them" + (sinceMs.isEmpty() ? "; recover the topic under another name with --as" : ", or which has another job with their key"));
+                    + " retention may have dropped them"
+                    + (sinceMs.isEmpty()
+                            ? "; recover the topic under another name with --as"
+                            : ", or which has another job with their key"));
         }
         return new CopyCount("messages", target, count, count - missingCount);
     }
@@ -236,10 +249,11 @@ var positions = new AppendedPositions(to, notices);
         LongStream.Builder hashes = LongStream.builder();
         Consumer<StoredMessage> add = message -> {
             if (isCompacted && CopyMark.of(message) == null) {
-                throw new InvalidRequestException(
-                        "topic '" + NameEscaping.unescape(target) + "' in the target is compacted and has messages,"
-                                + " which the older ones would replace; " + (sinceMs.isEmpty() ? "choose another name with --as" : "nothing was appended to it"));
- } if (++read[0] > countMax) {
+                throw new InvalidRequestException("topic '" + NameEscaping.unescape(target)
+                        + "' in the target is compacted and has messages," + " which the older ones would replace; "
+                        + (sinceMs.isEmpty() ? "choose another name with --as" : "nothing was appended to it"));
+            }
+            if (++read[0] > countMax) {
                 throw new InvalidRequestException(
                         "topic '" + NameEscaping.unescape(target) + "' in the target has more than " + countMax
                                 + " messages to compare; raise TERN_HEAP, and run the command again");
@@ -255,7 +269,8 @@ var positions = new AppendedPositions(to, notices);
             });
         }
         for (Partition partition : to.partitions(target, PartitionView::readable)) {
-            long unused = to.readFrom(partition, firstOffset(to, partition, sinceMs.isEmpty() ? 0 : Collections.min(sinceMs)), add);
+            long unused = to.readFrom(
+                    partition, firstOffset(to, partition, sinceMs.isEmpty() ? 0 : Collections.min(sinceMs)), add);
         }
         return new HashMultiset(hashes.build());
     }
@@ -265,9 +280,9 @@ var positions = new AppendedPositions(to, notices);
         count++;
         boolean isMissing = !present.take(content.fingerprint()) && !appended.take(content.checksum());
         if (isMissing) {
- missingCount++;
- onMissing.accept(message);
-}
+            missingCount++;
+            onMissing.accept(message);
+        }
         return isMissing;
     }
 
@@ -292,7 +307,9 @@ var positions = new AppendedPositions(to, notices);
             if (timer.topic().equals(topic)
                     && delayed.add(content.fingerprint())
                     && isWanted(timer.message())
-                    && timer.message().storedAt().toEpochMilli() >= sinceMs(source) && isMissing(timer.message(), content) && layout != null) {
+                    && timer.message().storedAt().toEpochMilli() >= sinceMs(source)
+                    && isMissing(timer.message(), content)
+                    && layout != null) {
                 sendDelayed(source, timer, content, layout);
             }
         });
@@ -305,11 +322,12 @@ var positions = new AppendedPositions(to, notices);
             Partition name = qualified(source, partition);
             var batches = new Batches();
             long from = next.computeIfAbsent(name, first -> firstOffset(source.endpoint, partition, sinceMs(source)));
- long end = source.endpoint.readFrom(partition, from, stored -> {
+            long end = source.endpoint.readFrom(partition, from, stored -> {
                 var content = MessageContent.of(stored);
                 if (delayed.remove(content.fingerprint())
                         || !isWanted(stored)
-                        || !isMissing(stored, content) || layout == null) {
+                        || !isMissing(stored, content)
+                        || layout == null) {
                     return;
                 }
                 if (source.catalog.isPacked(partition, stored)) {
@@ -335,15 +353,19 @@ var positions = new AppendedPositions(to, notices);
 
     private void sendDelayed(Source source, CopySource.Delayed timer, MessageContent content, PartitionLayout layout) {
         Partition partition = timer.partition();
- OutgoingMessage copy = content.copy(to, target, Instant.ofEpochMilli(timer.dueMs()), content.mark(CopyMark.DELAYED + topic, timer.dueMs()));
- String jobKey = timer.message().reserved().get(PropertyNames.JOB_KEY);
+        OutgoingMessage copy = content.copy(
+                to, target, Instant.ofEpochMilli(timer.dueMs()), content.mark(CopyMark.DELAYED + topic, timer.dueMs()));
+        String jobKey = timer.message().reserved().get(PropertyNames.JOB_KEY);
         send(
                 layout.place(
                         partition == null ? null : qualified(source, partition), content.routing(target), content.id()),
-                List.of(jobKey == null || sinceMs.isEmpty() || timer.dueMs() <= to.engine().clock().millis()
- ? copy
- // The target may have scheduled the key again since, which is the later wish.
- : MessageContent.asJob(copy, JobRequest.Action.SKIP, jobKey)));
+                List.of(
+                        jobKey == null
+                                        || sinceMs.isEmpty()
+                                        || timer.dueMs() <= to.engine().clock().millis()
+                                ? copy
+                                // The target may have scheduled the key again since, which is the later wish.
+                                : MessageContent.asJob(copy, JobRequest.Action.SKIP, jobKey)));
         delayedCount++;
         if (inFlight.size() >= IN_FLIGHT_MAX || content.body().length > BATCH_BYTES / IN_FLIGHT_MAX) {
             flush();

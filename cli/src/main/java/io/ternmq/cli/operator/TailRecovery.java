@@ -64,7 +64,11 @@ public final class TailRecovery implements AutoCloseable {
             of(topic).list(message -> {
                 topics.add(topic);
                 visitor.accept(new LostMessage(
-                        NameEscaping.unescape(topic), message.id(), message.storedAt(), message.headers().keys(), message.body().length));
+                        NameEscaping.unescape(topic),
+                        message.id(),
+                        message.storedAt(),
+                        message.headers().keys(),
+                        message.body().length));
             });
         }
         return topics;

@@ -191,7 +191,8 @@ public final class BackupCatalog {
                 }
                 continue;
             }
-            List<BackupManifest> kept = newestKept.computeIfAbsent(manifest.history().name(), name -> new ArrayList<>());
+            List<BackupManifest> kept =
+                    newestKept.computeIfAbsent(manifest.history().name(), name -> new ArrayList<>());
             if (isSelected.test(manifest) && counts.getOrDefault(manifest.history(), 0) >= keep) {
                 expired.add(id);
                 manifest.pieces().forEach(piece -> ofExpired.add(piece.name()));

@@ -1,7 +1,7 @@
 package io.ternmq.backup;
 
-import io.ternmq.admin.BackupAdmin.BackupSummary;
 import io.ternmq.admin.BackupAdmin;
+import io.ternmq.admin.BackupAdmin.BackupSummary;
 import io.ternmq.log.index.PositionRanges;
 import io.ternmq.shard.ClockHistory;
 import java.io.IOException;
@@ -201,7 +201,10 @@ record BackupManifest(
         return shards.stream()
                 .map(shard -> shard.isExtended()
                         ? new Round.Cursor(shard.logId, shard.extensionPosition, BackupAdmin.NO_ENTRY)
-                        : new Round.Cursor(shard.logId, shard.log.isEmpty() ? 0 : last(shard.log).end(), shard.tail.checksum))
+                        : new Round.Cursor(
+                                shard.logId,
+                                shard.log.isEmpty() ? 0 : last(shard.log).end(),
+                                shard.tail.checksum))
                 .toList();
     }
 
@@ -209,7 +212,8 @@ record BackupManifest(
     static Map<String, BackupManifest> newestByHistory(BackupStore store) throws IOException {
         Map<String, BackupManifest> newest = new TreeMap<>();
         for (String id : ids(store)) {
-            readIntact(store, id).ifPresent(backup -> newest.putIfAbsent(backup.history().name(), backup));
+            readIntact(store, id)
+                    .ifPresent(backup -> newest.putIfAbsent(backup.history().name(), backup));
         }
         return newest;
     }

@@ -29,9 +29,8 @@ public record BackupSettings(String destination, long intervalMs, int keep, long
     /** @throws IllegalArgumentException naming the setting that is invalid */
     public BackupSettings {
         if (intervalMs > 0 && destination.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "backup.destination: not set (expected: a directory or a bucket, since "
- + (isContinuous ? "backup.continuous" : "backup.interval") + " is set)");
+            throw new IllegalArgumentException("backup.destination: not set (expected: a directory or a bucket, since "
+                    + (isContinuous ? "backup.continuous" : "backup.interval") + " is set)");
         }
         if (isContinuous && intervalMs == 0) {
             throw new IllegalArgumentException("backup.interval: 0 (expected: a time, since backup.continuous is set)");

@@ -26,7 +26,8 @@ final class Bounded {
         try {
             return task.get(timeoutMs, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            throw new IOException(e.getCause() instanceof Exception cause ? BackupWriter.reason(cause) : e.toString(), e.getCause());
+            throw new IOException(
+                    e.getCause() instanceof Exception cause ? BackupWriter.reason(cause) : e.toString(), e.getCause());
         } catch (TimeoutException e) {
             throw new IOException("no response within " + timeoutMs + " ms", e);
         } catch (InterruptedException e) {

@@ -45,7 +45,8 @@ final class ContinuousBackup {
     private volatile String fenceFailure = "";
 
     /** @param requestBackup starts an ordinary backup, unless one is running or has just failed */
-    ContinuousBackup(SiteState state, Supplier<BackupStore> stores, Supplier<ServerAdmin> owner, Runnable requestBackup) {
+    ContinuousBackup(
+            SiteState state, Supplier<BackupStore> stores, Supplier<ServerAdmin> owner, Runnable requestBackup) {
         this.state = state;
         this.stores = stores;
         this.owner = owner;
@@ -56,8 +57,10 @@ final class ContinuousBackup {
     }
 
     void start() {
-        Thread unusedRounds = Bounded.start("tern-backup-rounds", () -> repeat(new Rounds()::step, problem -> failure = problem));
-        Thread unusedFence = Bounded.start("tern-backup-fence", () -> repeat(new FenceWatch()::step, problem -> fenceFailure = problem));
+        Thread unusedRounds =
+                Bounded.start("tern-backup-rounds", () -> repeat(new Rounds()::step, problem -> failure = problem));
+        Thread unusedFence = Bounded.start(
+                "tern-backup-fence", () -> repeat(new FenceWatch()::step, problem -> fenceFailure = problem));
     }
 
     void stop() {
@@ -73,9 +76,12 @@ final class ContinuousBackup {
     }
 
     List<HealthProblem> problems() {
-        String reason = lagMs() > LAG_MS_MAX ? "is behind: " + failure
+        String reason = lagMs() > LAG_MS_MAX
+                ? "is behind: " + failure
                 : !fenceFailure.isEmpty() && !state.isFenced() ? "cannot look for a fence: " + fenceFailure : null;
-        return reason == null ? List.of() : List.of(ProblemKind.BACKUP_BEHIND.at("", "the continuous backup " + reason));
+        return reason == null
+                ? List.of()
+                : List.of(ProblemKind.BACKUP_BEHIND.at("", "the continuous backup " + reason));
     }
 
     private interface Step {
@@ -109,7 +115,8 @@ final class ContinuousBackup {
             long beginMs = nowMs();
             ServerAdmin source = owner.get();
             if (writer == null) {
-                Site unused = source.backups().follow(store.location(), StandbyReports.lowestLevel(existing(), clock.time()));
+                Site unused =
+                        source.backups().follow(store.location(), StandbyReports.lowestLevel(existing(), clock.time()));
                 history = Objects.requireNonNull(source.backups().status().history());
                 writer = new RoundWriter(store, history);
                 checkedMs = beginMs;

@@ -48,7 +48,8 @@ record Fence(String site, String history, String successor, String successorHist
     static List<Fence> all(BackupStore store) throws IOException {
         List<Fence> all = new ArrayList<>();
         for (String name : store.list(PREFIX).keySet()) {
-            Fence fence = name.endsWith(AtomicFile.TEMPORARY_SUFFIX) ? null : read(store, name.substring(PREFIX.length()));
+            Fence fence =
+                    name.endsWith(AtomicFile.TEMPORARY_SUFFIX) ? null : read(store, name.substring(PREFIX.length()));
             if (fence != null) {
                 all.add(fence);
             }

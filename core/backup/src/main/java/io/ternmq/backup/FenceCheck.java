@@ -37,12 +37,14 @@ public final class FenceCheck {
             return;
         }
         try {
-            StateTable metadata = (number == 0 ? broker.catalog() : node.router().metadata().catalog()).table();
+            StateTable metadata =
+                    (number == 0 ? broker.catalog() : node.router().metadata().catalog()).table();
             Site site = metadata.get(SiteState.KEY);
             if (site != null) {
                 Optional.ofNullable(metadata.get(SiteFence.KEY))
                         .or(() -> storedSuccessor(site))
-                        .ifPresent(successor -> new ShardAccess(broker).<String>execute(outcome -> new SiteFence(successor, outcome)));
+                        .ifPresent(successor ->
+                                new ShardAccess(broker).<String>execute(outcome -> new SiteFence(successor, outcome)));
             }
         } catch (RejectedException e) {
             LOG.warn("Failed to check whether a standby has replaced shard {}: {}", number, e.detail());
@@ -56,7 +58,10 @@ public final class FenceCheck {
                     isFirst.getAndSet(false) ? FIRST_WAIT_MS : WAIT_MS,
                     () -> Optional.ofNullable(Fence.read(store, site.id())).map(Fence::successor));
         } catch (IOException e) {
-            LOG.warn("Failed to look for a fence in {}, accepting sends meanwhile: {}", store.location(), e.getMessage());
+            LOG.warn(
+                    "Failed to look for a fence in {}, accepting sends meanwhile: {}",
+                    store.location(),
+                    e.getMessage());
             return Optional.empty();
         }
     }

@@ -60,7 +60,7 @@ final class LogPins implements AutoCloseable {
         Shard source = shard.broker().shard();
         for (int tries = 0; tries < TRIES_MAX; tries++) {
             long start = source.stats().startPosition();
-            
+
             long timeMs = flush();
             LogPin log;
             try {
@@ -86,10 +86,11 @@ final class LogPins implements AutoCloseable {
 
     /** Confirms leadership, commits the consumer offsets and all earlier changes, and returns the shard's time. */
     private long flush() {
-        return new ShardAccess(shard.broker()).<Long>execute(outcome -> StateCommand.read(outcome, decision -> {
-            decision.progress().requestFlush();
-            return decision.nowMs();
-        }));
+        return new ShardAccess(shard.broker())
+                .<Long>execute(outcome -> StateCommand.read(outcome, decision -> {
+                    decision.progress().requestFlush();
+                    return decision.nowMs();
+                }));
     }
 
     ShardEnd end() {

@@ -57,7 +57,8 @@ public final class PendingFence implements AutoCloseable {
             } else {
                 LOG.error("Another standby was promoted before this one. Stop one of the two sites");
                 if (!feed.isDirect()) { // this site's own continuous backup then fences it
-                    String unused = feed.fence(new Fence(fence.successor(), fence.successorHistory(), winner, fence.successorHistory()));
+                    String unused = feed.fence(
+                            new Fence(fence.successor(), fence.successorHistory(), winner, fence.successorHistory()));
                 }
             }
             Files.deleteIfExists(file);

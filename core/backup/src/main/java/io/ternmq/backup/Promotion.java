@@ -88,7 +88,10 @@ public final class Promotion {
             StandbyCopy copy = copy();
             Site site = copy.site();
             if (site == null || !standby.gap().isEmpty()) {
-                requireForce(site == null ? "the first site writes no continuous backup, and cannot be fenced" : standby.gap());
+                requireForce(
+                        site == null
+                                ? "the first site writes no continuous backup, and cannot be fenced"
+                                : standby.gap());
             }
             Fence claim = change.directory().claim(site == null ? NO_SITE : site.id(), copy.history());
             requireOwn(claim, copy.fencedBy());
@@ -105,7 +108,8 @@ public final class Promotion {
 
     private static void requireOwn(Fence claim, @Nullable String winner) throws IOException {
         if (winner != null && !winner.equals(claim.successor())) {
-            throw new IOException("not promoted: another standby has already replaced the first site, and this one will follow it");
+            throw new IOException(
+                    "not promoted: another standby has already replaced the first site, and this one will follow it");
         }
     }
 
@@ -135,12 +139,14 @@ public final class Promotion {
             } else if (quietMs < silenceMs) {
                 silentNs = clock.nanoTime();
             } else if (mode == Mode.PLANNED) {
-                throw new IOException("not promoted: the first site has not sent its last round. The fence stays, so that site stops"
-                        + " once it reads it. Repeat the command, or leave out --planned to accept a loss");
+                throw new IOException(
+                        "not promoted: the first site has not sent its last round. The fence stays, so that site stops"
+                                + " once it reads it. Repeat the command, or leave out --planned to accept a loss");
             } else if (feed.isDirect() || standby.isVerifiedSince(silentNs)) {
                 return;
             } else if (quietMs > silenceMs + PATIENCE_MS || !standby.gap().isEmpty()) {
-                requireForce("the first site is fenced, but its last rounds cannot be read (" + standby.gap() + standby.failure() + ")");
+                requireForce("the first site is fenced, but its last rounds cannot be read (" + standby.gap()
+                        + standby.failure() + ")");
             }
             if (waitedMs > TOTAL_MS_MAX) {
                 requireForce("the first site is fenced, but its rounds are still arriving; repeat the command");
@@ -155,7 +161,8 @@ public final class Promotion {
             Site site = copy.site();
             requireOwn(claim, site == null || site.id().equals(claim.site()) ? copy.fencedBy() : site.id());
             boolean isPlanned = copy.fencedBy() != null;
-            var result = new Result(isPlanned, isFenced, copy.timeMs(), isPlanned ? claim.history() : claim.successorHistory());
+            var result = new Result(
+                    isPlanned, isFenced, copy.timeMs(), isPlanned ? claim.history() : claim.successorHistory());
             standby.detach();
             try (copy) {
                 copy.completeTransactions();

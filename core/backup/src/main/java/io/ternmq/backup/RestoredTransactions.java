@@ -57,14 +57,14 @@ final class RestoredTransactions {
                     isCommit,
                     isCommit ? decisions.decisionPosition(producerId) : TransactionEnded.NO_DECISION);
             outcomes.put(outcome, open);
-}
-// The offsets come first, so that an interrupted promotion finds their transactions again.
-outcomes.keySet().stream()
+        }
+        // The offsets come first, so that an interrupted promotion finds their transactions again.
+        outcomes.keySet().stream()
                 .filter(TransactionEnded::isCommit)
                 .sorted(Comparator.comparingLong(TransactionEnded::decisionPosition))
                 .forEach(commit -> OfflineSettings.appendAll(opened.log(), offsets(opened, commit)));
         outcomes.forEach((outcome, open) -> OfflineSettings.endTransaction(opened.log(), open, outcome));
-OfflineSettings.deleteAll(opened, StateKind.PENDING_OFFSET);
+        OfflineSettings.deleteAll(opened, StateKind.PENDING_OFFSET);
         OfflineSettings.appendAll(
                 opened.log(),
                 opened.table().all(TransactionalId.STORED).entrySet().stream()

@@ -44,7 +44,7 @@ record Round(boolean isComplete, int dataFormat, String keyFingerprint, List<Par
      *
      * @param cut where the log is of one moment with shard 0. What follows is for the {@link ConsistentCut}.
      * @param timeMs the log time of the cut
-     * @param checksum that of the entry before {@link #end}, or {@link BackupAdmin#NO_ENTRY} if it is unknown
+     * @param checksum that of the entry before {@link #end}, or -1 if it is unknown
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Part(long logId, long begin, long cut, long timeMs, long checksum, String clock, byte[] entries) {
@@ -57,7 +57,9 @@ record Round(boolean isComplete, int dataFormat, String keyFingerprint, List<Par
     record Cursor(long logId, long position, long checksum) {}
 
     List<Cursor> ends() {
-        return parts.stream().map(part -> new Cursor(part.logId, part.end(), part.checksum)).toList();
+        return parts.stream()
+                .map(part -> new Cursor(part.logId, part.end(), part.checksum))
+                .toList();
     }
 
     /** Returns whether a reader can apply all entries up to here without a later round. */
@@ -82,7 +84,8 @@ record Round(boolean isComplete, int dataFormat, String keyFingerprint, List<Par
     }
 
     byte[] encode() throws IOException {
-        var bytes = new ByteArrayOutputStream(parts.stream().mapToInt(part -> part.entries.length + 128).sum());
+        var bytes = new ByteArrayOutputStream(
+                parts.stream().mapToInt(part -> part.entries.length + 128).sum());
         var checked = new CheckedOutputStream(bytes, new CRC32C());
         var out = new DataOutputStream(checked);
         out.writeInt(MAGIC);
@@ -146,8 +149,13 @@ record Round(boolean isComplete, int dataFormat, String keyFingerprint, List<Par
 
     private static Part readPart(ByteBuffer in) {
         var part = new Part(
-                in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(),
-                new String(read(in), StandardCharsets.UTF_8), read(in));
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                new String(read(in), StandardCharsets.UTF_8),
+                read(in));
         require(part.begin >= 0 && part.end() >= 0 && part.cut >= 0);
         if (!part.clock.equals(SAME_CLOCK)) {
             ClockHistory unused = ClockHistory.parse(part.clock);

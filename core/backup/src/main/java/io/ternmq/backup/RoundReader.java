@@ -1,9 +1,9 @@
 package io.ternmq.backup;
 
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.BackupAdmin.Entries;
 import io.ternmq.admin.BackupAdmin.ShardEnd;
-import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.log.entry.EntryLayout;
 import java.io.ByteArrayOutputStream;
@@ -54,7 +54,9 @@ final class RoundReader {
     }
 
     private Moment takeMoment(ServerAdmin source) throws IOException {
-        List<BackupAdmin> shards = source.shards().stream().map(name -> source.shard(name).backups()).toList();
+        List<BackupAdmin> shards = source.shards().stream()
+                .map(name -> source.shard(name).backups())
+                .toList();
         ShardEnd[] cuts = new ShardEnd[shards.size()];
         for (int number = cuts.length - 1; number >= 0; number--) {
             cuts[number] = shards.get(number).end();
@@ -90,8 +92,13 @@ final class RoundReader {
         }
         boolean isSameClock = number < clocks.size() && clocks.get(number).equals(cut.clock());
         return new Round.Part(
-                cut.logId(), from.position(), cut.position(), cut.timeMs(), checksum,
-                isSameClock ? Round.SAME_CLOCK : cut.clock(), bytes.toByteArray());
+                cut.logId(),
+                from.position(),
+                cut.position(),
+                cut.timeMs(),
+                checksum,
+                isSameClock ? Round.SAME_CLOCK : cut.clock(),
+                bytes.toByteArray());
     }
 
     /** Call when a round is stored, so that later ones can leave out its clocks. */

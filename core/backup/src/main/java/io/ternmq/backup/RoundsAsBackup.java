@@ -55,7 +55,8 @@ final class RoundsAsBackup implements BackupStore {
     }
 
     /** Returns why some of a history's later rounds cannot be restored, or null. */
-    @Nullable String problem(BackupHistory history) {
+    @Nullable
+    String problem(BackupHistory history) {
         return problems.get(history.name());
     }
 
@@ -71,7 +72,9 @@ final class RoundsAsBackup implements BackupStore {
         for (long number : numbers.subList(Math.max(0, rounds.lastContinuing(numbers, ends)), numbers.size())) {
             Round round = rounds.readIntact(number);
             if (round == null || !round.continues(ends)) {
-                problems.put(rounds.history(), rounds.name(number) + (round == null ? " is corrupt" : " follows a missing round"));
+                problems.put(
+                        rounds.history(),
+                        rounds.name(number) + (round == null ? " is corrupt" : " follows a missing round"));
                 break;
             }
             for (int shard = 0; shard < round.parts().size(); shard++) {
@@ -82,7 +85,12 @@ final class RoundsAsBackup implements BackupStore {
                     ends.add(new Round.Cursor(part.logId(), 0, BackupAdmin.NO_ENTRY));
                 }
                 addPieces(rounds, number, shard, part, logs.get(shard));
-                ends.set(shard, new Round.Cursor(part.logId(), Math.max(part.end(), ends.get(shard).position()), part.checksum()));
+                ends.set(
+                        shard,
+                        new Round.Cursor(
+                                part.logId(),
+                                Math.max(part.end(), ends.get(shard).position()),
+                                part.checksum()));
                 images.set(shard, advanced(images.get(shard), shard, part, logs.get(shard)));
             }
             if (round.isComplete() && isAfter(round, backup)) {
@@ -91,7 +99,8 @@ final class RoundsAsBackup implements BackupStore {
             }
         }
         if (complete != null) {
-            String id = BackupManifest.newId(BackupManifest.timeMs(complete), BackupManifest.ids(this).get(0));
+            String id = BackupManifest.newId(
+                    BackupManifest.timeMs(complete), BackupManifest.ids(this).get(0));
             new BackupManifest(id, backup.series(), backup.restoreId(), keyFingerprint, 0, complete).write(this);
         }
     }
@@ -99,7 +108,9 @@ final class RoundsAsBackup implements BackupStore {
     private static boolean isAfter(Round round, BackupManifest backup) {
         List<Round.Cursor> cuts = backup.cuts();
         return round.parts().size() >= cuts.size()
-                && IntStream.range(0, cuts.size()).allMatch(shard -> round.parts().get(shard).cut() >= cuts.get(shard).position());
+                && IntStream.range(0, cuts.size())
+                        .allMatch(shard -> round.parts().get(shard).cut()
+                                >= cuts.get(shard).position());
     }
 
     private static ShardImage emptyImage(Round.Part part) {
@@ -137,10 +148,12 @@ final class RoundsAsBackup implements BackupStore {
 
     /** A piece ends where a segment begins, and at the cut. */
     private void addPieces(StoredRounds rounds, long number, int shard, Round.Part part, List<BackupPiece> log) {
-        long from = Math.max(part.begin(), log.isEmpty() ? 0 : log.get(log.size() - 1).end());
+        long from = Math.max(
+                part.begin(), log.isEmpty() ? 0 : log.get(log.size() - 1).end());
         NavigableMap<Long, Boolean> begins = new TreeMap<>();
         int unused = LogAssembler.takeWhile(part.logId(), part.begin(), part.entries(), entry -> {
-            if (entry.position() >= from && (begins.isEmpty() || entry.beginsSegment() || entry.position() == part.cut())) {
+            if (entry.position() >= from
+                    && (begins.isEmpty() || entry.beginsSegment() || entry.position() == part.cut())) {
                 begins.put(entry.position(), entry.beginsSegment());
             }
             return true;
@@ -150,7 +163,13 @@ final class RoundsAsBackup implements BackupStore {
             int bytes = (int) (Objects.requireNonNullElse(begins.higherKey(position), part.end()) - position);
             var crc = new CRC32C();
             crc.update(part.entries(), offset, bytes);
-            var piece = new BackupPiece(BackupPiece.ofLog(shard, part.logId()), position, bytes, (int) crc.getValue(), beginsSegment, false);
+            var piece = new BackupPiece(
+                    BackupPiece.ofLog(shard, part.logId()),
+                    position,
+                    bytes,
+                    (int) crc.getValue(),
+                    beginsSegment,
+                    false);
             log.add(piece);
             slices.put(piece.name(), new Slice(rounds, number, shard, offset, bytes));
         });

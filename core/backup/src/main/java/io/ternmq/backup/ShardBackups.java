@@ -313,7 +313,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
     private void end(@Nullable String problem, long pauseMs) {
         try {
             if (problem != null && !site.isFenced()) {
- LOG.warn("The backup to {} failed: {}", location(), problem);
+                LOG.warn("The backup to {} failed: {}", location(), problem);
                 attempts.report(location(), problem, shard.broker().timeMs());
             }
         } finally {
@@ -368,7 +368,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
         if (bytesMax < 1 || bytesMax > READ_BYTES_MAX) {
             throw AdminException.invalid("bytes: " + bytesMax + " (expected: 1.." + READ_BYTES_MAX + ")");
         }
-        }
+    }
 
     private static Entries entries(LogPin.Run read) {
         int checksum = BackupPiece.checksum(read.bytes(), read.bytes().length);

@@ -63,7 +63,8 @@ record SiteChange(StandbyDirectory directory, Restore.LogOpener opener) {
                 if (!DataFormat.belongsToCluster(data)) {
                     return true;
                 }
-                reason = "its Raft log may have further messages; start the cluster once without --standby, until it is fenced";
+                reason =
+                        "its Raft log may have further messages; start the cluster once without --standby, until it is fenced";
             }
         } catch (IOException e) {
             reason = feed.location() + " cannot say whether a standby has replaced it: " + e.getMessage();
@@ -97,7 +98,8 @@ record SiteChange(StandbyDirectory directory, Restore.LogOpener opener) {
             for (ShardLog opened : metadataLast(copy)) {
                 DataFormat.raise(directory.copy(), opened.featureLevel());
                 RestoredTransactions.end(opened, decisions);
-                OfflineSettings.put(opened, SiteFence.KEY, opened.table().getOrDefault(SiteFence.KEY, UNKNOWN_SUCCESSOR));
+                OfflineSettings.put(
+                        opened, SiteFence.KEY, opened.table().getOrDefault(SiteFence.KEY, UNKNOWN_SUCCESSOR));
             }
         }
         LOG.warn(
@@ -113,7 +115,8 @@ record SiteChange(StandbyDirectory directory, Restore.LogOpener opener) {
         try (copy) {
             List<ShardLog> logs = copy.logs();
             Site before = Objects.requireNonNullElse(copy.site(), new Site("", "", "", List.of()));
-            List<Long> timesMs = logs.stream().map(opened -> opened.log().lastTimeMs()).toList();
+            List<Long> timesMs =
+                    logs.stream().map(opened -> opened.log().lastTimeMs()).toList();
             Site site = isPlanned
                     ? new Site(claim.successor(), claim.site(), before.abandonedHistory(), before.branchTimesMs())
                     : new Site(claim.successor(), claim.site(), claim.history(), timesMs);

@@ -80,7 +80,8 @@ final class SiteFeed extends Feed {
     }
 
     @Override
-    @Nullable Round next(String history, List<Round.Cursor> ends, boolean isThorough) throws IOException {
+    @Nullable
+    Round next(String history, List<Round.Cursor> ends, boolean isThorough) throws IOException {
         if (hasReachedEnd) {
             hasReachedEnd = false;
             confirm(ends);
@@ -130,7 +131,10 @@ final class SiteFeed extends Feed {
         }
         confirmed.clear();
         var store = new DirectoryStore(scratch);
-        BackupSummary backup = new BackupWriter(admin(), store, pacer, progress -> {}).unrecorded().run(0).backup();
+        BackupSummary backup = new BackupWriter(admin(), store, pacer, progress -> {})
+                .unrecorded()
+                .run(0)
+                .backup();
         if (!history.equals(backup.history())) {
             throw new IOException(name + " has begun the history " + backup.history() + " meanwhile");
         }
@@ -167,7 +171,8 @@ final class SiteFeed extends Feed {
     @Override
     boolean meansLostSite(Throwable failure) {
         return failure instanceof AdminException rejection
-                ? rejection.kind() == AdminException.Kind.UNAVAILABLE || rejection.code().equals(SiteState.OTHER_SITE)
+                ? rejection.kind() == AdminException.Kind.UNAVAILABLE
+                        || rejection.code().equals(SiteState.OTHER_SITE)
                 : failure instanceof TimeoutException || address.isUnreachable(failure);
     }
 

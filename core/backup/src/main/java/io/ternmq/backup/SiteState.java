@@ -34,7 +34,8 @@ record SiteState(LocalShard shard) {
         return UUID.randomUUID().toString().replace("-", "");
     }
 
-    @Nullable Site site() {
+    @Nullable
+    Site site() {
         return shard.node().router().metadata().catalog().table().get(KEY);
     }
 
@@ -53,7 +54,10 @@ record SiteState(LocalShard shard) {
             edit.requireSpace();
             Site site = edit.table().getOrDefault(KEY, new Site(newId(), "", "", List.of()));
             edit.put(KEY, site);
-            putLevel(edit, StandbyLevel.TYPE.key(destinationId), new StandbyLevel(standbyLevel, destination, edit.nowMs()));
+            putLevel(
+                    edit,
+                    StandbyLevel.TYPE.key(destinationId),
+                    new StandbyLevel(standbyLevel, destination, edit.nowMs()));
             return site;
         });
     }
@@ -62,7 +66,9 @@ record SiteState(LocalShard shard) {
         StandbyLevel before = edit.table().get(key);
         if (report.level() <= 0) {
             edit.delete(key);
-        } else if (before == null || before.level() != report.level() || edit.nowMs() - before.reportedMs() > REPORT_MS) {
+        } else if (before == null
+                || before.level() != report.level()
+                || edit.nowMs() - before.reportedMs() > REPORT_MS) {
             // Beyond the limit of destinations, the one with the oldest report is forgotten.
             edit.table().all(StandbyLevel.TYPE).entrySet().stream()
                     .filter(other -> !other.getKey().equals(key))

@@ -36,7 +36,7 @@ public final class Standby implements AutoCloseable {
 
     private static final long RETRY_MS = 1_000;
     private static final long SEED_PAUSE_MS_MAX = 300_000;
- private static final long STOP_MS_MAX = 2_000;
+    private static final long STOP_MS_MAX = 2_000;
     private static final Logger LOG = LoggerFactory.getLogger(Standby.class);
 
     private final StandbyDirectory directory;
@@ -105,14 +105,15 @@ public final class Standby implements AutoCloseable {
      * @return null if the directory holds a promoted site
      */
     public static @Nullable Standby start(
-            Path data, Feed feed, ShardSettings shards, Key key, EpochClock clock, NanoClock nanoClock) throws IOException {
+            Path data, Feed feed, ShardSettings shards, Key key, EpochClock clock, NanoClock nanoClock)
+            throws IOException {
         BufferAccess.open();
         LogSettings given = shards.log();
         // The first site's records free the segments, and its backups must not hold them here.
         LogSettings log = given.withSizes(given.segmentBytes(), 0, given.entryBytes())
                 .withSpace(new LogSettings.RetentionPolicy(Long.MAX_VALUE, Long.MAX_VALUE), given.reserveBytes());
-        Restore.LogOpener opener = (path, logId) ->
-                ShardLog.open(shards.withLog(log.withNewLogId(logId)), DiskDirectory.open(path), clock, ShardListener.NO_OP);
+        Restore.LogOpener opener = (path, logId) -> ShardLog.open(
+                shards.withLog(log.withNewLogId(logId)), DiskDirectory.open(path), clock, ShardListener.NO_OP);
         Path unused = OwnerOnly.createDirectories(StandbyDirectory.work(data));
         var change = new SiteChange(new StandbyDirectory(data), opener);
         if (!change.prepare(feed)) {
@@ -129,7 +130,8 @@ public final class Standby implements AutoCloseable {
     }
 
     /** Returns null before the first seed is complete. Needs the monitor. */
-    @Nullable StandbyCopy copy() throws IOException {
+    @Nullable
+    StandbyCopy copy() throws IOException {
         if (isClosed) {
             throw new InterruptedIOException("the standby has stopped");
         }
@@ -150,8 +152,8 @@ public final class Standby implements AutoCloseable {
                 } catch (IOException | RuntimeException e) {
                     onFailure(BackupWriter.reason(e));
                     // A seed that fails late must not keep the first site busy.
- pauseMs = Math.max(RETRY_MS, seedMs);
- seedMs = 0;
+                    pauseMs = Math.max(RETRY_MS, seedMs);
+                    seedMs = 0;
                 }
             }
         } catch (IOException stopped) {
@@ -240,7 +242,8 @@ public final class Standby implements AutoCloseable {
         if (fingerprint != null && own.length == 0) {
             own = key.load(feed.accessKey(fingerprint));
         }
-        lacksKey = fingerprint != null && (own.length == 0 || !Authentication.keyFingerprint(own).equals(fingerprint));
+        lacksKey = fingerprint != null
+                && (own.length == 0 || !Authentication.keyFingerprint(own).equals(fingerprint));
     }
 
     /** Writes a new copy beside the current one, which can still be promoted meanwhile. */
@@ -261,15 +264,15 @@ public final class Standby implements AutoCloseable {
         Path next = directory.newCopy();
         Path scratch = directory.newCopy();
         long beginNs = nanoClock.nanoTime();
- isSeeding = true;
+        isSeeding = true;
         try {
             Feed.Seed seed = feed.seed(history, afterMs, scratch);
             write(seed, next);
             replaceCopy(next, isOtherHistory);
- } catch (IOException | RuntimeException e) {
- seedMs = Math.min(SEED_PAUSE_MS_MAX, elapsedMs(beginNs));
- throw e;
- } finally {
+        } catch (IOException | RuntimeException e) {
+            seedMs = Math.min(SEED_PAUSE_MS_MAX, elapsedMs(beginNs));
+            throw e;
+        } finally {
             isSeeding = false;
             Restore.deleteTree(scratch);
             if (!next.equals(directory.copy())) {
@@ -325,8 +328,11 @@ public final class Standby implements AutoCloseable {
         if (lacksKey) {
             problems.add(ProblemKind.KEY_MISMATCH.at("", "the standby lacks the first site's access.key"));
         }
-        String state = isSeeding ? "seeding"
-                : dataTimeMs == 0 ? "empty" : hasCaughtUp && reason.isEmpty() && lagMs <= CHECK_MS ? "following" : "catching-up";
+        String state = isSeeding
+                ? "seeding"
+                : dataTimeMs == 0
+                        ? "empty"
+                        : hasCaughtUp && reason.isEmpty() && lagMs <= CHECK_MS ? "following" : "catching-up";
         return new Status(feed.location(), state, dataTimeMs, lagMs, problems);
     }
 
@@ -385,7 +391,9 @@ public final class Standby implements AutoCloseable {
             try (StandbyCopy current = copy) {
                 detach();
                 if (current != null) {
-                    current.logs().forEach(opened -> opened.log().checkpointNow(opened.log().lastTimeMs()));
+                    current.logs()
+                            .forEach(opened ->
+                                    opened.log().checkpointNow(opened.log().lastTimeMs()));
                 }
             }
         }

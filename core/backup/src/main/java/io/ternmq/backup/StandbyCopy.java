@@ -85,7 +85,10 @@ final class StandbyCopy implements AutoCloseable {
 
     private List<Round.Cursor> logEnds() {
         return logs.stream()
-                .map(opened -> new Round.Cursor(opened.log().logId(), opened.log().endPosition(), Integer.toUnsignedLong(opened.log().end().checksum())))
+                .map(opened -> new Round.Cursor(
+                        opened.log().logId(),
+                        opened.log().endPosition(),
+                        Integer.toUnsignedLong(opened.log().end().checksum())))
                 .toList();
     }
 
@@ -99,15 +102,18 @@ final class StandbyCopy implements AutoCloseable {
     }
 
     BackupHistory history() {
-        return new BackupHistory(logs.get(0).log().logId(), logs.get(0).table().getOrDefault(BackupHistory.RESTORE_ID, ""));
+        return new BackupHistory(
+                logs.get(0).log().logId(), logs.get(0).table().getOrDefault(BackupHistory.RESTORE_ID, ""));
     }
 
-    @Nullable Site site() {
+    @Nullable
+    Site site() {
         return logs.get(0).table().get(SiteState.KEY);
     }
 
     /** Returns the site that has fenced all shards, whose logs are then complete; null for none. */
-    @Nullable String fencedBy() {
+    @Nullable
+    String fencedBy() {
         return logs.stream().allMatch(opened -> opened.table().contains(SiteFence.KEY))
                 ? logs.get(0).table().get(SiteFence.KEY)
                 : null;
@@ -115,10 +121,14 @@ final class StandbyCopy implements AutoCloseable {
 
     /** Returns the log time of the newest entry. */
     long timeMs() {
-        return logs.stream().mapToLong(opened -> opened.log().lastTimeMs()).max().orElseThrow();
+        return logs.stream()
+                .mapToLong(opened -> opened.log().lastTimeMs())
+                .max()
+                .orElseThrow();
     }
 
-    @Nullable String keyFingerprint() {
+    @Nullable
+    String keyFingerprint() {
         return Authentication.keyFingerprintInUse(logs.get(0).catalog());
     }
 
@@ -132,7 +142,8 @@ final class StandbyCopy implements AutoCloseable {
             fsync();
             ends = logEnds();
         } else {
-            Path file = OwnerOnly.createDirectories(directory.resolve(ROUNDS)).resolve(String.format(Locale.ROOT, "%018d", nextFile++));
+            Path file = OwnerOnly.createDirectories(directory.resolve(ROUNDS))
+                    .resolve(String.format(Locale.ROOT, "%018d", nextFile++));
             AtomicFile.replace(file, round.encode());
             try {
                 hold(file, round);
@@ -174,7 +185,9 @@ final class StandbyCopy implements AutoCloseable {
                 if (shard < limits.size()) {
                     append(shard, parts.get(shard), limits.get(shard));
                 }
-                isWhole &= shard < logs.size() && logs.get(shard).log().endPosition() >= parts.get(shard).end();
+                isWhole &= shard < logs.size()
+                        && logs.get(shard).log().endPosition()
+                                >= parts.get(shard).end();
             }
             if (isWhole) {
                 applied.add(file);
@@ -200,7 +213,8 @@ final class StandbyCopy implements AutoCloseable {
                 if (at < part.begin() || (windowBytes > APPEND_BYTES && windowBytes >= 2 * (end - at))) {
                     throw new DivergentEntryException("no entry begins at position " + at);
                 }
-                var bytes = ByteBuffer.wrap(part.entries(), (int) (at - part.begin()), (int) Math.min(windowBytes, end - at));
+                var bytes = ByteBuffer.wrap(
+                        part.entries(), (int) (at - part.begin()), (int) Math.min(windowBytes, end - at));
                 if (!log.appendReplicated(bytes)) {
                     throw new IOException(directory + ": the disk is full");
                 }
@@ -243,7 +257,9 @@ final class StandbyCopy implements AutoCloseable {
             for (Path file : held) {
                 List<Round.Part> parts = read(file).parts();
                 Round.Part part = shard < parts.size() ? parts.get(shard) : null;
-                if (part != null && LogAssembler.takeWhile(part.logId(), part.begin(), part.entries(), scan) < part.entries().length) {
+                if (part != null
+                        && LogAssembler.takeWhile(part.logId(), part.begin(), part.entries(), scan)
+                                < part.entries().length) {
                     break;
                 }
             }

@@ -54,7 +54,8 @@ public final class StandbyDirectory {
         this.data = data;
         if (exists()) {
             state.load(new StringReader(Files.readString(data.resolve(DataFormat.FOLLOWING))));
-            if (!state.containsKey("id") || Stream.of(Phase.values()).noneMatch(phase -> phase.name().equals(state.get("phase")))) {
+            if (!state.containsKey("id")
+                    || Stream.of(Phase.values()).noneMatch(phase -> phase.name().equals(state.get("phase")))) {
                 throw new CorruptFileException(data.resolve(DataFormat.FOLLOWING) + " is corrupt");
             }
         }
@@ -76,7 +77,9 @@ public final class StandbyDirectory {
     /** Returns the files whose names match, sorted. */
     public static List<Path> list(Path directory, String pattern) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> String.valueOf(file.getFileName()).matches(pattern)).sorted().toList();
+            return files.filter(file -> String.valueOf(file.getFileName()).matches(pattern))
+                    .sorted()
+                    .toList();
         }
     }
 

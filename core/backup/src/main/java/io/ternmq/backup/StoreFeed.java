@@ -96,12 +96,14 @@ final class StoreFeed extends Feed {
     }
 
     @Override
-    @Nullable Round next(String history, List<Round.Cursor> ends, boolean isThorough) throws IOException {
+    @Nullable
+    Round next(String history, List<Round.Cursor> ends, boolean isThorough) throws IOException {
         var rounds = new StoredRounds(store, history);
         if (nextNumber == UNKNOWN) {
             List<Long> numbers = rounds.numbers();
             if (numbers.isEmpty()) {
-                throw new GapException(location() + " has no rounds (expected: a first site with backup.continuous=true)");
+                throw new GapException(
+                        location() + " has no rounds (expected: a first site with backup.continuous=true)");
             }
             nextNumber = numbers.get(Math.max(0, rounds.lastContinuing(numbers, ends)));
         }
@@ -115,7 +117,9 @@ final class StoreFeed extends Feed {
             }
             BackupManifest backup = newest.get(history);
             // Rounds are at most seconds behind a backup, unless the first site no longer writes them.
-            if (round == null && backup != null && backup.cuts().get(0).position() > ends.get(0).position()
+            if (round == null
+                    && backup != null
+                    && backup.cuts().get(0).position() > ends.get(0).position()
                     && clock.time() - backup.timeMs() > Standby.CHECK_MS) {
                 throw new GapException("backup " + backup.id() + " is newer than the last round");
             }

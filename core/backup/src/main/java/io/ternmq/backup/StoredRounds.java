@@ -38,7 +38,8 @@ record StoredRounds(BackupStore store, String history) {
     }
 
     /** Returns null if there is no such round. */
-    @Nullable Round read(long number) throws IOException {
+    @Nullable
+    Round read(long number) throws IOException {
         try {
             return Round.decode(name(number), store.get(name(number), Round.BYTES_MAX));
         } catch (NoSuchFileException missing) {
@@ -67,7 +68,8 @@ record StoredRounds(BackupStore store, String history) {
     }
 
     /** Like {@link #read}, but also returns null for a corrupt round. */
-    @Nullable Round readIntact(long number) throws IOException {
+    @Nullable
+    Round readIntact(long number) throws IOException {
         try {
             return read(number);
         } catch (CorruptFileException corrupt) {

@@ -73,15 +73,24 @@ class ContinuousBackupTest {
     }
 
     private Standby standby(String name) throws IOException {
-                LogSettings log = LogSettings.defaults().withSizes(8 * 1024, 0, 4_096).withScrub(0);
+        LogSettings log = LogSettings.defaults().withSizes(8 * 1024, 0, 4_096).withScrub(0);
         // Elapsed time runs faster, so that a promotion does not wait for seconds.
-        return Standby.start(folder.resolve(name), Feed.ofStore(store.location(), "", clock::get),
-                ShardSettings.of(log, ShardSettings.Flush.SYNC), offered -> offered, clock::get, () -> System.nanoTime() * 4);
+        return Standby.start(
+                folder.resolve(name),
+                Feed.ofStore(store.location(), "", clock::get),
+                ShardSettings.of(log, ShardSettings.Flush.SYNC),
+                offered -> offered,
+                clock::get,
+                () -> System.nanoTime() * 4);
     }
 
     private static void awaitTime(Standby standby, long timeMs) {
-        await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(10))
-                .until(standby::status, status -> status.dataTimeMs() >= timeMs && status.problems().isEmpty());
+        await().atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofMillis(10))
+                .until(
+                        standby::status,
+                        status -> status.dataTimeMs() >= timeMs
+                                && status.problems().isEmpty());
     }
 
     @Test
@@ -123,7 +132,8 @@ class ContinuousBackupTest {
         assertThatThrownBy(() -> restore(Restore.EVERYTHING)).hasMessageContaining("follows a missing round");
 
         try (Standby standby = standby("second")) {
-            await().atMost(Duration.ofMinutes(1)).until(() -> standby.status().problems().toString().contains("is missing"));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> standby.status().problems().toString().contains("is missing"));
             assertThatThrownBy(() -> standby.promote(Promotion.Mode.NORMAL)).hasMessageContaining("--force");
             node.backUp(store, 0);
             awaitTime(standby, put("d"));
@@ -135,7 +145,8 @@ class ContinuousBackupTest {
     @Test
     void onlyOneOfTwoStandbysIsPromoted() throws IOException {
         long timeMs = put("a");
-        try (Standby second = standby("second"); Standby third = standby("third")) {
+        try (Standby second = standby("second");
+                Standby third = standby("third")) {
             awaitTime(second, timeMs);
             awaitTime(third, timeMs);
             assertThat(second.promote(Promotion.Mode.NORMAL).isFenced()).isTrue();
@@ -151,7 +162,9 @@ class ContinuousBackupTest {
             awaitTime(standby, timeMs);
         }
         var directory = new StandbyDirectory(folder.resolve("second"));
-        directory.claim(node.admin.backups().site().id(), BackupManifest.newest(store, rounds.history()).history());
+        directory.claim(
+                node.admin.backups().site().id(),
+                BackupManifest.newest(store, rounds.history()).history());
         directory.enter(phase);
 
         assertThat(standby("second")).isNull();
@@ -178,7 +191,8 @@ class ContinuousBackupTest {
         node.admin.backups().follow("there", StandbyReports.lowestLevel(store, clock.get()));
         StateTable table = node.shard.catalog().table();
 
-        assertThatThrownBy(() -> StandbyLevel.requireSupport(table, 7, clock.get())).hasMessageContaining("upgrade the standby first");
+        assertThatThrownBy(() -> StandbyLevel.requireSupport(table, 7, clock.get()))
+                .hasMessageContaining("upgrade the standby first");
         long laterMs = clock.get() + TimeUnit.DAYS.toMillis(5);
         StandbyLevel.requireSupport(table, 7, laterMs);
         assertThat(StandbyReports.lowestLevel(store, laterMs)).isZero();

@@ -20,8 +20,14 @@ class RoundTest {
             byte[] entries = new byte[random.nextInt(200)];
             random.nextBytes(entries);
             long begin = random.nextLong(1L << 50);
-            parts.add(new Round.Part(random.nextLong(), begin, begin + random.nextInt(200), random.nextLong(), random.nextLong(),
-                    List.of("", Round.SAME_CLOCK, "1/2/3/4/1").get(random.nextInt(3)), entries));
+            parts.add(new Round.Part(
+                    random.nextLong(),
+                    begin,
+                    begin + random.nextInt(200),
+                    random.nextLong(),
+                    random.nextLong(),
+                    List.of("", Round.SAME_CLOCK, "1/2/3/4/1").get(random.nextInt(3)),
+                    entries));
         }
         return new Round(random.nextBoolean(), DataFormat.CURRENT, "key-" + random.nextInt(), parts);
     }
@@ -47,7 +53,8 @@ class RoundTest {
         try {
             assertThat(Round.decode("r", bytes).parts()).isNotEmpty().allMatch(part -> part.end() >= part.begin());
         } catch (IOException rejected) {
-            assertThat(rejected).hasMessageMatching("r is malformed|r: an unknown format.*|the first site has feature level.*");
+            assertThat(rejected)
+                    .hasMessageMatching("r is malformed|r: an unknown format.*|the first site has feature level.*");
         }
     }
 }

@@ -89,7 +89,6 @@ final class Batch implements Decision, StagedChanges.Target {
     /** Mirrors {@link SiteFence#KEY}, which every send would otherwise look up. */
     private boolean isFenced;
 
-
     /** The id range of the current command's last message, or 0. */
     private long idRangeHash;
 

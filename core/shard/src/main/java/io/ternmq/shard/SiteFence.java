@@ -13,7 +13,8 @@ import io.ternmq.shard.command.OutcomeCommand;
  */
 public final class SiteFence extends OutcomeCommand<String> {
     /** The id of the site that has replaced this one. */
-    public static final StateKey<String> KEY = StateType.of(StateKind.SITE_FENCE, String.class).key();
+    public static final StateKey<String> KEY =
+            StateType.of(StateKind.SITE_FENCE, String.class).key();
 
     static final String REJECTION = "this site is fenced, because its standby was promoted; connect to the other site";
 

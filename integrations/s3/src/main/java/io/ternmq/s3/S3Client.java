@@ -181,13 +181,16 @@ final class S3Client {
     }
 
     private Response request(String method, String rest, byte[] body, int length, int bytesMax) throws IOException {
-        return request(method, rest, method.equals("PUT") ? uploadHeaders(body, length) : Map.of(), body, length, bytesMax);
+        return request(
+                method, rest, method.equals("PUT") ? uploadHeaders(body, length) : Map.of(), body, length, bytesMax);
     }
 
-    private Response request(String method, String rest, Map<String, String> headers, byte[] body, int length, int bytesMax) throws IOException {
+    private Response request(
+            String method, String rest, Map<String, String> headers, byte[] body, int length, int bytesMax)
+            throws IOException {
         URI uri = address.uri(rest);
         String bodyHash = S3Signature.hash(body, length);
-        
+
         S3Http.Attempt signed = () -> {
             HttpRequest.Builder request =
                     HttpRequest.newBuilder(uri).method(method, HttpRequest.BodyPublishers.ofByteArray(body, 0, length));

@@ -74,6 +74,14 @@ class S3StoreTest {
     }
 
     @Test
+    void onlyTheFirstWriterCreatesAFile() throws IOException {
+        assertThat(store("once").create("fence", new byte[] {1})).isTrue();
+        assertThat(store("once").create("fence", new byte[] {2})).isFalse();
+
+        assertThat(store("once").get("fence", 1)).containsExactly(1);
+    }
+
+    @Test
     void theServerConfirmsItsEncryptionAndDecryptsForAnyReader() throws IOException {
         BackupStore.of(destination("sse", "keys") + "&sse=AES256", CLOCK).put("piece", new byte[] {7}, 1);
 

@@ -102,8 +102,9 @@ final class ServerCommand {
             return serveStandby(parsed);
         }
         if (PendingFence.exists(data)) {
-            throw new IOException(data + ": its first site is not fenced yet. Start it with the same --standby as before; if"
-                    + " that site is gone for good, delete " + PendingFence.file(data));
+            throw new IOException(
+                    data + ": its first site is not fenced yet. Start it with the same --standby as before; if"
+                            + " that site is gone for good, delete " + PendingFence.file(data));
         }
         if (!parsed.settings().get(ServerSetting.STORE_URL).isEmpty()) {
             return StoreCommand.serve(parsed, console);
@@ -148,13 +149,14 @@ final class ServerCommand {
         return ExitStatus.OK;
     }
 
-    private void serveUntil(StopSignal signal, ServerArguments parsed, Listener listener) throws IOException, InterruptedException {
+    private void serveUntil(StopSignal signal, ServerArguments parsed, Listener listener)
+            throws IOException, InterruptedException {
         try (TernServer server = TernServer.start(parsed.settings())) {
             var serverBanner = new ServerBanner(server);
             console.out().println(parsed.json() ? serverBanner.json() : serverBanner.text());
             console.out().flush();
             listener.onServing();
-signal.await();
+            signal.await();
             console.err().println("tern server: stopping");
         }
     }

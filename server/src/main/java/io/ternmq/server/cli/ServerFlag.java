@@ -51,7 +51,7 @@ enum ServerFlag {
         return switch (this) {
             case DATA -> List.of(ServerSetting.DATA_DIR);
             case STORE -> List.of(ServerSetting.STORE_URL);
- case STANDBY -> List.of(ServerSetting.STANDBY_SOURCE);
+            case STANDBY -> List.of(ServerSetting.STANDBY_SOURCE);
             case PORT ->
                 List.of(
                         ServerSetting.NAME_SERVER_PORT,

@@ -6,9 +6,9 @@ import io.ternmq.cli.command.LeafCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.client.json.JsonObject;
-import picocli.CommandLine.Command;
 import java.io.IOException;
 import java.nio.file.Path;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -18,7 +18,10 @@ import picocli.CommandLine.Option;
                     + " that site still runs. Returns once the server accepts clients. Repeat it after an interruption.",
             "With --json it prints an object: planned, fenced, dataTime, history."
         },
-        footer = {"  tern standby promote --data /var/lib/ternmq", "  tern standby promote --data /var/lib/ternmq --planned"})
+        footer = {
+            "  tern standby promote --data /var/lib/ternmq",
+            "  tern standby promote --data /var/lib/ternmq --planned"
+        })
 final class StandbyPromoteCommand extends LeafCommand {
     @Option(names = "--data", paramLabel = "DIR", description = "the standby's data directory (default: ./data)")
     private Path data = Path.of("data");
@@ -26,7 +29,9 @@ final class StandbyPromoteCommand extends LeafCommand {
     @Option(names = "--planned", description = "fail instead of losing anything")
     private boolean isPlanned;
 
-    @Option(names = "--force", description = "promote what the standby has, even after a gap or without reaching its source")
+    @Option(
+            names = "--force",
+            description = "promote what the standby has, even after a gap or without reaching its source")
     private boolean isForced;
 
     StandbyPromoteCommand(CommandContext context) {
@@ -38,7 +43,8 @@ final class StandbyPromoteCommand extends LeafCommand {
         if (isPlanned && isForced) {
             throw new UsageException("--planned, --force: both (expected: at most one of them)");
         }
-        Promotion.Mode mode = isPlanned ? Promotion.Mode.PLANNED : isForced ? Promotion.Mode.FORCED : Promotion.Mode.NORMAL;
+        Promotion.Mode mode =
+                isPlanned ? Promotion.Mode.PLANNED : isForced ? Promotion.Mode.FORCED : Promotion.Mode.NORMAL;
         String json = new StandbyRequests(data).call(mode.name());
         context.out().println(common.json() ? json : text(JsonObject.read(json)));
         return ExitStatus.OK;
@@ -48,7 +54,8 @@ final class StandbyPromoteCommand extends LeafCommand {
         if (Boolean.TRUE.equals(result.toMap().get("planned"))) {
             return "Promoted. Nothing is lost, and the first site is fenced";
         }
-        return "Promoted, with the data until " + result.text("dataTime", "") + ". What the first site has stored since is missing"
+        return "Promoted, with the data until " + result.text("dataTime", "")
+                + ". What the first site has stored since is missing"
                 + System.lineSeparator()
                 + (Boolean.TRUE.equals(result.toMap().get("fenced"))
                         ? "The first site stops accepting sends when it reads its fence"

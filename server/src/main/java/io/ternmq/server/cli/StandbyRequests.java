@@ -50,7 +50,8 @@ final class StandbyRequests {
     }
 
     /** Removes and returns the oldest request, or null. */
-    @Nullable Request poll() throws IOException {
+    @Nullable
+    Request poll() throws IOException {
         for (Path file : StandbyDirectory.list(directory, REQUEST + "\\w+-(STATUS|PLANNED|NORMAL|FORCED)")) {
             if (Files.deleteIfExists(file)) {
                 List<String> words = List.of(String.valueOf(file.getFileName()).split("-", -1));
@@ -71,7 +72,8 @@ final class StandbyRequests {
     /** Returns the standby's response, which is a JSON object. Waits for as long as the standby runs. */
     String call(String action) throws IOException {
         if (!Files.exists(directory.resolveSibling(DataFormat.FOLLOWING)) || !isListening()) {
-            throw new IOException("no standby runs in " + directory.toAbsolutePath().resolveSibling("") + " (expected: the --data of a running"
+            throw new IOException("no standby runs in "
+                    + directory.toAbsolutePath().resolveSibling("") + " (expected: the --data of a running"
                     + " 'tern server --standby' that is not promoted yet)");
         }
         String id = UUID.randomUUID().toString().replace("-", "");
@@ -81,8 +83,9 @@ final class StandbyRequests {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS));
         }
         if (!Files.exists(response)) {
-            throw new IOException("the standby has stopped; see its log. Start it again with the same flags, and repeat the command"
-                    + " if it is still a standby");
+            throw new IOException(
+                    "the standby has stopped; see its log. Start it again with the same flags, and repeat the command"
+                            + " if it is still a standby");
         }
         String json = Files.readString(response);
         Files.delete(response);

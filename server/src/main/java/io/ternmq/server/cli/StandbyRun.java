@@ -11,7 +11,6 @@ import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.ServerOptions;
 import io.ternmq.cli.terminal.Fields;
 import io.ternmq.client.json.JsonText;
-import io.ternmq.client.wire.Request;
 import io.ternmq.server.settings.StandbyPlan;
 import io.ternmq.server.wiring.StandbyPorts;
 import io.ternmq.web.SecretKeyFile;
@@ -52,7 +51,8 @@ final class StandbyRun implements AutoCloseable {
         if (!plan.isSite()) {
             return Feed.ofStore(plan.source(), plan.history(), context.clock());
         }
-        ServerOptions site = ServerOptions.of(plan.source(), SITE_TIMEOUT, plan.credentials(), plan.trust().isEmpty() ? null : plan.trust());
+        ServerOptions site = ServerOptions.of(
+                plan.source(), SITE_TIMEOUT, plan.credentials(), plan.trust().isEmpty() ? null : plan.trust());
         var address = new Feed.SiteAddress() {
             @Override
             public Feed.Connection open() {
@@ -74,7 +74,13 @@ final class StandbyRun implements AutoCloseable {
     /** Returns whether the directory now holds a site that must be served; false if it was stopped first. */
     boolean follow(BooleanSupplier isStopped, boolean printsJson) throws IOException {
         Feed feed = feed();
-        Standby standby = Standby.start(plan.data(), feed, plan.node().firstShard().storage(), this::loadKey, context.clock(), context.nanoClock());
+        Standby standby = Standby.start(
+                plan.data(),
+                feed,
+                plan.node().firstShard().storage(),
+                this::loadKey,
+                context.clock(),
+                context.nanoClock());
         if (standby != null) {
             try (standby;
                     var ports = StandbyPorts.open(plan.node(), standby::status, context.clock())) {
@@ -95,9 +101,12 @@ final class StandbyRun implements AutoCloseable {
         if (!plan.isSite() && !plan.node().backups().isContinuous()) {
             LOG.warn("backup.continuous is not set, so this site will have no standby after a promotion");
         }
-        context.out().println(printsJson
-                ? JsonText.line(Fields.of("standby", source, "httpPort", httpPort))
-                : "TernMQ is a standby of " + source + ". To see its state, run: tern standby status --data " + plan.data());
+        context.out()
+                .println(
+                        printsJson
+                                ? JsonText.line(Fields.of("standby", source, "httpPort", httpPort))
+                                : "TernMQ is a standby of " + source
+                                        + ". To see its state, run: tern standby status --data " + plan.data());
         context.out().flush();
     }
 
@@ -107,11 +116,21 @@ final class StandbyRun implements AutoCloseable {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(StandbyRequests.POLL_MS));
         } else if (request.action().equals(StandbyRequests.STATUS)) {
             Standby.Status status = standby.status();
-            requests.respond(request, Fields.of(
-                    "state", status.state(), "source", status.source(),
-                    "dataTime", status.dataTimeMs() == 0 ? "" : Instant.ofEpochMilli(status.dataTimeMs()),
-                    "lagMs", status.lagMs(),
-                    "problems", status.problems().stream().map(problem -> Fields.of("kind", problem.kind(), "detail", problem.detail())).toList()));
+            requests.respond(
+                    request,
+                    Fields.of(
+                            "state",
+                            status.state(),
+                            "source",
+                            status.source(),
+                            "dataTime",
+                            status.dataTimeMs() == 0 ? "" : Instant.ofEpochMilli(status.dataTimeMs()),
+                            "lagMs",
+                            status.lagMs(),
+                            "problems",
+                            status.problems().stream()
+                                    .map(problem -> Fields.of("kind", problem.kind(), "detail", problem.detail()))
+                                    .toList()));
         } else {
             promote(standby, request);
         }
@@ -121,8 +140,14 @@ final class StandbyRun implements AutoCloseable {
         try {
             Promotion.Result done = standby.promote(Promotion.Mode.valueOf(request.action()));
             result = Fields.of(
-                    "planned", done.isPlanned(), "fenced", done.isFenced(),
-                    "dataTime", Instant.ofEpochMilli(done.dataTimeMs()), "history", done.history());
+                    "planned",
+                    done.isPlanned(),
+                    "fenced",
+                    done.isFenced(),
+                    "dataTime",
+                    Instant.ofEpochMilli(done.dataTimeMs()),
+                    "history",
+                    done.history());
             LOG.info("Promoted: {}", result);
             promotion = request;
         } catch (IOException e) {
@@ -152,7 +177,7 @@ final class StandbyRun implements AutoCloseable {
     @Override
     public void close() throws IOException {
         Optional.ofNullable(pendingFence).ifPresent(PendingFence::close);
- stopListening();
+        stopListening();
     }
 
     private byte[] loadKey(byte[] offered) {

@@ -4,10 +4,10 @@ import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.LeafCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonObject;
-import picocli.CommandLine.Command;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -36,8 +36,9 @@ final class StandbyStatusCommand extends LeafCommand {
             context.out().println(json);
         } else {
             context.out().println(state + ": " + status.text("source", ""));
-            context.out().println((dataTime.isEmpty() ? "It has no data yet" : "Its newest entry is from " + dataTime)
-                    + ", and its lag is " + status.number("lagMs", 0) + " ms");
+            context.out()
+                    .println((dataTime.isEmpty() ? "It has no data yet" : "Its newest entry is from " + dataTime)
+                            + ", and its lag is " + status.number("lagMs", 0) + " ms");
             problems.forEach(problem -> context.out().println(problem.text("detail", "")));
         }
         return problems.isEmpty() && state.equals("following") ? ExitStatus.OK : ExitStatus.FAILED;

@@ -64,13 +64,16 @@ public final class EngineSettings {
 
     /** @throws SettingException if the settings contradict each other, or the destination is invalid */
     static BackupSettings backups(ServerConfig config) {
- boolean isContinuous = config.get(ServerSetting.BACKUP_CONTINUOUS);
+        boolean isContinuous = config.get(ServerSetting.BACKUP_CONTINUOUS);
         try {
             return new BackupSettings(
                     config.get(ServerSetting.BACKUP_DESTINATION),
                     backupIntervalMs(config),
- isContinuous && !config.isSet(ServerSetting.BACKUP_KEEP) ? CONTINUOUS_KEEP : config.get(ServerSetting.BACKUP_KEEP),
- config.get(ServerSetting.BACKUP_RATE), isContinuous);
+                    isContinuous && !config.isSet(ServerSetting.BACKUP_KEEP)
+                            ? CONTINUOUS_KEEP
+                            : config.get(ServerSetting.BACKUP_KEEP),
+                    config.get(ServerSetting.BACKUP_RATE),
+                    isContinuous);
         } catch (IllegalArgumentException invalid) {
             throw new SettingException(String.valueOf(invalid.getMessage()));
         }

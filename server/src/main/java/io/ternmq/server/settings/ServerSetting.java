@@ -915,7 +915,10 @@ public final class ServerSetting {
             "Whether new messages and changes go to backup.destination twice a second, for a standby or a restore.");
 
     public static final Setting<Integer> BACKUP_KEEP = define(
-            "backup.keep", new WholeNumber(1, BackupSettings.KEEP_MAX, "all"), "7", "Number of backups to keep. Unless set, 48 with backup.continuous.");
+            "backup.keep",
+            new WholeNumber(1, BackupSettings.KEEP_MAX, "all"),
+            "7",
+            "Number of backups to keep. Unless set, 48 with backup.continuous.");
 
     public static final Setting<Long> BACKUP_RATE = define(
             "backup.rate",
@@ -947,7 +950,8 @@ public final class ServerSetting {
 
     public static final Setting<String> STANDBY_HISTORY = define(
             "standby.history",
-            Text.matching("[0-9a-f]{16}-\\d{1,9}(-[0-9a-f]{1,8})?", "a history that 'tern backup list' shows").orEmpty(),
+            Text.matching("[0-9a-f]{16}-\\d{1,9}(-[0-9a-f]{1,8})?", "a history that 'tern backup list' shows")
+                    .orEmpty(),
             "",
             "The history to follow, if standby.source holds the backups of several.");
 

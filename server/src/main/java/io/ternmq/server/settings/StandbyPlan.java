@@ -29,7 +29,8 @@ public record StandbyPlan(String source, String history, String credentials, Str
                 BackupStore unused = BackupStore.of(plan.source, () -> 0);
             }
         } catch (IllegalArgumentException invalid) {
-            throw new SettingException("standby.source: " + String.valueOf(invalid.getMessage()).replaceFirst("^destination: ", ""));
+            throw new SettingException(
+                    "standby.source: " + String.valueOf(invalid.getMessage()).replaceFirst("^destination: ", ""));
         }
         // Without the scheme, an address would pass for a directory that never gets a backup.
         if (!plan.isSite() && plan.source.matches("[\\w.-]+:\\d+")) {

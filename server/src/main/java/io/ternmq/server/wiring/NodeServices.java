@@ -153,10 +153,10 @@ public final class NodeServices implements AutoCloseable {
     }
 
     FenceCheck fenceCheck() {
- return fenceCheck;
- }
+        return fenceCheck;
+    }
 
- Messaging messaging() {
+    Messaging messaging() {
         return messaging;
     }
 

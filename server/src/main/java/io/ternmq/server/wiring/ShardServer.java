@@ -85,7 +85,7 @@ public final class ShardServer implements AutoCloseable {
             shard.start();
             Broker broker = runtime.newBroker(shard, replies);
             closers.push(broker::close);
- runtime.services().fenceCheck().run(plan.number(), broker);
+            runtime.services().fenceCheck().run(plan.number(), broker);
             broker.setReplicas(cluster.replicas());
             broker.setPeerShards(cluster.otherShards());
             broker.setPeerConsumption(FindConsumedTopics.peersOf(runtime.node(), plan.number()));

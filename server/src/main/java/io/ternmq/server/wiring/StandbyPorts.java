@@ -66,7 +66,8 @@ import org.agrona.concurrent.EpochClock;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write only ends a connection that ends anyway
 public final class StandbyPorts implements AutoCloseable {
-    public static final String REASON = "this server is a standby; connect to the first site, or run 'tern standby promote' here";
+    public static final String REASON =
+            "this server is a standby; connect to the first site, or run 'tern standby promote' here";
 
     private static final int CONNECTIONS_MAX = 256;
     private static final int CONNECTION_SECONDS_MAX = 10;
@@ -78,7 +79,8 @@ public final class StandbyPorts implements AutoCloseable {
     private static final int MQTT_REASON_STRING = 0x1F;
     private static final String GRPC_UNAVAILABLE = "14";
 
-    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("tern-standby-ports", true), NioIoHandler.newFactory());
+    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("tern-standby-ports", true), NioIoHandler.newFactory());
     private final Supplier<Standby.Status> status;
     private final EpochClock clock;
 
@@ -109,16 +111,30 @@ public final class StandbyPorts implements AutoCloseable {
             int unused = bind(remoting.host(), port, false, remoting.tls(), List.of(), StandbyPorts::serveRemoting);
         }
         if (shard.isGrpcEnabled()) {
-            int unused = bind(remoting.host(), shard.grpc().port(), false, shard.grpc().tls(), List.of("h2"), StandbyPorts::serveGrpc);
+            int unused = bind(
+                    remoting.host(),
+                    shard.grpc().port(),
+                    false,
+                    shard.grpc().tls(),
+                    List.of("h2"),
+                    StandbyPorts::serveGrpc);
         }
         MqttSettings mqtt = shard.mqtt();
         if (mqtt != null) {
-            mqtt.ports().forEach(port -> bind(remoting.host(), port, true, mqtt.tls(), List.of(), line -> line.addLast(new MqttRejection())));
+            mqtt.ports()
+                    .forEach(port -> bind(
+                            remoting.host(),
+                            port,
+                            true,
+                            mqtt.tls(),
+                            List.of(),
+                            line -> line.addLast(new MqttRejection())));
         }
         HttpPlan http = plan.http();
         if (http != null) {
             for (int port : http.ports().ports()) {
-                int bound = bind(http.host(), port, http.ports().allowsFallback(), http.tls(), List.of(), this::serveHttp);
+                int bound =
+                        bind(http.host(), port, http.ports().allowsFallback(), http.tls(), List.of(), this::serveHttp);
                 httpPort = httpPort == 0 ? bound : httpPort;
             }
         }
@@ -129,7 +145,13 @@ public final class StandbyPorts implements AutoCloseable {
         return httpPort;
     }
 
-    private int bind(String host, int port, boolean mayFallBack, ServerTls tls, List<String> alpn, Consumer<ChannelPipeline> protocol) {
+    private int bind(
+            String host,
+            int port,
+            boolean mayFallBack,
+            ServerTls tls,
+            List<String> alpn,
+            Consumer<ChannelPipeline> protocol) {
         var detector = new TlsDetector(tls, alpn, clock::time, TlsInitializer.OWN_THREAD, rejection -> {});
         ChannelFuture bound = new ServerBootstrap()
                 .group(loop)
@@ -156,12 +178,14 @@ public final class StandbyPorts implements AutoCloseable {
             return;
         }
         connectionCount++;
-        Future<?> deadline = channel.eventLoop().schedule(() -> channel.close(), CONNECTION_SECONDS_MAX, TimeUnit.SECONDS);
+        Future<?> deadline =
+                channel.eventLoop().schedule(() -> channel.close(), CONNECTION_SECONDS_MAX, TimeUnit.SECONDS);
         channel.closeFuture().addListener(closed -> {
             connectionCount--;
             deadline.cancel(false);
         });
-        boolean isLoopback = channel.remoteAddress() instanceof InetSocketAddress from && from.getAddress().isLoopbackAddress();
+        boolean isLoopback = channel.remoteAddress() instanceof InetSocketAddress from
+                && from.getAddress().isLoopbackAddress();
         channel.pipeline().addLast(detector.newHandler(isLoopback, any -> true), new RequestLimit());
         protocol.accept(channel.pipeline());
         channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
@@ -202,7 +226,9 @@ public final class StandbyPorts implements AutoCloseable {
         on(pipeline.addLast(new RemotingFrameDecoder(RemotingLimits.DEFAULT.wire())), (context, message) -> {
             if (message instanceof RemotingFrame request) {
                 ByteBuf response = context.alloc().buffer();
-                new RemotingFrameEncoder().beginResponse(request.format(), request.opaque(), ResponseCode.SERVICE_NOT_AVAILABLE, REASON).end(response, 0);
+                new RemotingFrameEncoder()
+                        .beginResponse(request.format(), request.opaque(), ResponseCode.SERVICE_NOT_AVAILABLE, REASON)
+                        .end(response, 0);
                 request.release();
                 respond(context, response);
             }
@@ -212,8 +238,11 @@ public final class StandbyPorts implements AutoCloseable {
     private static void serveGrpc(ChannelPipeline pipeline) {
         on(pipeline.addLast(Http2FrameCodecBuilder.forServer().build()), (context, message) -> {
             if (message instanceof Http2HeadersFrame request) {
-                Http2Headers trailers = new DefaultHttp2Headers().status("200")
-                        .set("content-type", "application/grpc").set("grpc-status", GRPC_UNAVAILABLE).set("grpc-message", REASON);
+                Http2Headers trailers = new DefaultHttp2Headers()
+                        .status("200")
+                        .set("content-type", "application/grpc")
+                        .set("grpc-status", GRPC_UNAVAILABLE)
+                        .set("grpc-message", REASON);
                 context.writeAndFlush(new DefaultHttp2HeadersFrame(trailers, true).stream(request.stream()))
                         .addListener(written -> context.channel().close());
             }
@@ -235,8 +264,13 @@ public final class StandbyPorts implements AutoCloseable {
             ByteBuf ack = context.alloc().buffer().writeByte(0x20);
             if (in.getByte(levelAt) == 5) {
                 int length = REASON.length(); // short enough for lengths of one byte
-                ack.writeByte(length + 6).writeByte(0).writeByte(MQTT_5_UNAVAILABLE).writeByte(length + 3);
-                ack.writeByte(MQTT_REASON_STRING).writeShort(length).writeCharSequence(REASON, StandardCharsets.US_ASCII);
+                ack.writeByte(length + 6)
+                        .writeByte(0)
+                        .writeByte(MQTT_5_UNAVAILABLE)
+                        .writeByte(length + 3);
+                ack.writeByte(MQTT_REASON_STRING)
+                        .writeShort(length)
+                        .writeCharSequence(REASON, StandardCharsets.US_ASCII);
             } else {
                 ack.writeByte(2).writeByte(0).writeByte(MQTT_3_UNAVAILABLE);
             }
@@ -258,27 +292,52 @@ public final class StandbyPorts implements AutoCloseable {
         return switch (path) {
             case "/metrics" -> response(200, "text/plain; version=0.0.4", metrics(now));
             case "/health/live" -> health(200, "UP", List.of(), List.of());
-            case "/health/standby" -> now.problems().isEmpty() && now.state().equals("following")
-                    ? health(200, "UP", List.of(), List.of())
-                    : health(503, "DOWN", List.of(now.state()), now.problems());
+            case "/health/standby" ->
+                now.problems().isEmpty() && now.state().equals("following")
+                        ? health(200, "UP", List.of(), List.of())
+                        : health(503, "DOWN", List.of(now.state()), now.problems());
             case "/health", "/health/ready", "/api/v1/health" -> health(503, "DOWN", List.of(REASON), now.problems());
-            default -> response(503, "application/problem+json", JsonText.line(Map.of(
-                    "type", "urn:ternmq:problem:standby", "title", "The server is a standby", "status", 503, "detail", REASON)));
+            default ->
+                response(
+                        503,
+                        "application/problem+json",
+                        JsonText.line(Map.of(
+                                "type",
+                                "urn:ternmq:problem:standby",
+                                "title",
+                                "The server is a standby",
+                                "status",
+                                503,
+                                "detail",
+                                REASON)));
         };
     }
 
     /** A problem's detail can name the bucket, so only {@code tern standby status} and the log show it. */
-    private static FullHttpResponse health(int code, String status, List<String> reasons, List<HealthProblem> problems) {
+    private static FullHttpResponse health(
+            int code, String status, List<String> reasons, List<HealthProblem> problems) {
         List<Map<String, Object>> kinds = problems.stream()
                 .map(problem -> Map.<String, Object>of("kind", problem.kind(), "severity", problem.severity()))
                 .toList();
-        return response(code, "application/json", JsonText.line(Map.of("status", status, "reasons", reasons, "problems", kinds)));
+        return response(
+                code,
+                "application/json",
+                JsonText.line(Map.of("status", status, "reasons", reasons, "problems", kinds)));
     }
 
     private static String metrics(Standby.Status now) {
-        return gauge("ternmq_standby_lag_seconds", "Time since the standby last had everything of its source", now.lagMs() / 1e3)
-                + gauge("ternmq_standby_data_timestamp_seconds", "Time of the standby's newest entry", now.dataTimeMs() / 1e3)
-                + gauge("ternmq_standby_problems", "Number of the standby's problems", now.problems().size());
+        return gauge(
+                        "ternmq_standby_lag_seconds",
+                        "Time since the standby last had everything of its source",
+                        now.lagMs() / 1e3)
+                + gauge(
+                        "ternmq_standby_data_timestamp_seconds",
+                        "Time of the standby's newest entry",
+                        now.dataTimeMs() / 1e3)
+                + gauge(
+                        "ternmq_standby_problems",
+                        "Number of the standby's problems",
+                        now.problems().size());
     }
 
     private static String gauge(String name, String help, double value) {
@@ -286,8 +345,14 @@ public final class StandbyPorts implements AutoCloseable {
     }
 
     private static FullHttpResponse response(int code, String type, String body) {
-        var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(code), Unpooled.copiedBuffer(body, StandardCharsets.UTF_8));
-        response.headers().set("content-type", type).set("connection", "close").setInt("content-length", response.content().readableBytes());
+        var response = new DefaultFullHttpResponse(
+                HttpVersion.HTTP_1_1,
+                HttpResponseStatus.valueOf(code),
+                Unpooled.copiedBuffer(body, StandardCharsets.UTF_8));
+        response.headers()
+                .set("content-type", type)
+                .set("connection", "close")
+                .setInt("content-length", response.content().readableBytes());
         return response;
     }
 

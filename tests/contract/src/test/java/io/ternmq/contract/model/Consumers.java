@@ -69,7 +69,12 @@ final class Consumers extends Part implements AutoCloseable {
     private final AllocationStrategy strategy =
             pick(List.of(AllocationStrategies.average(), AllocationStrategies.circular()));
     private final boolean hasShortLeases = Stream.of(
-                    Row.CRASH, Row.RESTORE, Row.SITE_SWITCH, Row.SLOW_HANDLERS, Row.DATABASE_FAILOVER, Row.EXPIRING_LOGIN)
+                    Row.CRASH,
+                    Row.RESTORE,
+                    Row.SITE_SWITCH,
+                    Row.SLOW_HANDLERS,
+                    Row.DATABASE_FAILOVER,
+                    Row.EXPIRING_LOGIN)
             .anyMatch(run::has);
     private final Map<Integer, Target.Instance> instances = new HashMap<>();
     private final List<Running> running = new ArrayList<>();

@@ -86,15 +86,16 @@ final class Pairs {
                     "a database has its own backups, and a queue in memory cannot be opened from one",
                     Set.of(FILE, SERVER, SHARDED, OUTBOX),
                     Set.of(RESTORE)),
- new Need("only a server has a standby", Set.of(SERVER, SHARDED, OUTBOX), Set.of(Row.SITE_SWITCH)));
+            new Need("only a server has a standby", Set.of(SERVER, SHARDED, OUTBOX), Set.of(Row.SITE_SWITCH)));
 
     private static final List<Conflict> CONFLICTS = List.of(
             new Conflict(
                     "a group that reads by offset has no ordering keys, fair keys or lanes",
                     BY_OFFSET,
                     Set.of(ORDERED, FAIR, LANES)),
-            new Conflict("a restore would begin a second history in the standby's store", RESTORE, Set.of(Row.SITE_SWITCH)),
-new Conflict("an MQTT message has no key", MQTT, Set.of(COMPACTED)),
+            new Conflict(
+                    "a restore would begin a second history in the standby's store", RESTORE, Set.of(Row.SITE_SWITCH)),
+            new Conflict("an MQTT message has no key", MQTT, Set.of(COMPACTED)),
             new Conflict(
                     "an exact model cannot know when the server deletes a segment",
                     SHORT_RETENTION,

@@ -91,7 +91,13 @@ final class Program implements AutoCloseable {
     static List<Step> generate(Set<Row> rows, long seed) {
         var random = new Random(new SplittableRandom(~seed).nextLong());
         Set<Row> once = Set.of(
-                Row.SLOW_HANDLERS, Row.SHORT_RETENTION, Row.COPY, Row.NEW_LOGIN, Row.MIXED_VERSIONS, Row.RESTORE, Row.SITE_SWITCH);
+                Row.SLOW_HANDLERS,
+                Row.SHORT_RETENTION,
+                Row.COPY,
+                Row.NEW_LOGIN,
+                Row.MIXED_VERSIONS,
+                Row.RESTORE,
+                Row.SITE_SWITCH);
         List<Row> favoured = new ArrayList<>();
         for (Row row : rows) {
             int weight = row.kind == Kind.ENGINE
@@ -188,7 +194,7 @@ final class Program implements AutoCloseable {
             case CRASH -> List.of(afterSend(events::crash));
             case RESTART -> List.of(afterSend(events::restart));
             case RESTORE -> List.of(afterSend(events::restore));
- case SITE_SWITCH -> List.of(afterSend(events::switchSite));
+            case SITE_SWITCH -> List.of(afterSend(events::switchSite));
             case COPY -> List.of(afterSend(events::copy));
             case DATABASE_FAILOVER -> List.of(afterSend(events::failOverDatabase));
             case MIXED_VERSIONS -> List.of(afterSend(this::endDeployment));

@@ -111,7 +111,7 @@ final class Server implements AutoCloseable {
         values.put("http.port", httpPort());
         values.put("access", hasUsers() ? "required" : "auto");
         values.put("backup.continuous", rows.contains(Row.SITE_SWITCH));
- if (rows.contains(Row.RESTORE) || rows.contains(Row.SITE_SWITCH)) {
+        if (rows.contains(Row.RESTORE) || rows.contains(Row.SITE_SWITCH)) {
             values.put("backup.destination", backups());
         }
         if (rows.contains(Row.SHORT_RETENTION)) {
@@ -203,8 +203,15 @@ final class Server implements AutoCloseable {
         var key = new SecretKeyFile(directory.resolve("access.key"));
         EpochClock clock = SystemEpochClock.INSTANCE;
         try (Standby standby = Objects.requireNonNull(Standby.start(
-                directory, Feed.ofStore(backups().toString(), "", clock), EngineSettings.shard(settings()), offered -> key.reload(), clock, SystemNanoClock.INSTANCE))) {
-            Awaitility.await().atMost(Duration.ofMinutes(1)).until(standby::status, status -> status.state().equals("following"));
+                directory,
+                Feed.ofStore(backups().toString(), "", clock),
+                EngineSettings.shard(settings()),
+                offered -> key.reload(),
+                clock,
+                SystemNanoClock.INSTANCE))) {
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(standby::status, status -> status.state().equals("following"));
             standby.promote(Promotion.Mode.PLANNED);
         }
         restartIn(directory);

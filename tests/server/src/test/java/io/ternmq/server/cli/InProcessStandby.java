@@ -29,19 +29,24 @@ final class InProcessStandby implements AutoCloseable {
 
     InProcessStandby(Path data, Object source, String... settings) throws IOException {
         this.data = data;
-        String[] all = Stream.concat(Stream.of(settings), Stream.of("standby.source=" + source)).toArray(String[]::new);
-        var context = new CommandContext(Console.system(), SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE, new ServerCommandParts());
+        String[] all = Stream.concat(Stream.of(settings), Stream.of("standby.source=" + source))
+                .toArray(String[]::new);
+        var context = new CommandContext(
+                Console.system(), SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE, new ServerCommandParts());
         run = new StandbyRun(StandbyPlan.of(ServerFixture.settings(data, all)), context);
         new Thread(() -> {
-            try {
-                Optional<ServerFixture> started = run.follow(() -> isStopped, true) ? Optional.of(ServerFixture.start(data, all)) : Optional.empty();
-                run.onServing();
-                server.complete(started);
-            } catch (IOException | RuntimeException e) {
-                server.completeExceptionally(e);
-                CloseHelper.quietClose(run);
-            }
-        }).start();
+                    try {
+                        Optional<ServerFixture> started = run.follow(() -> isStopped, true)
+                                ? Optional.of(ServerFixture.start(data, all))
+                                : Optional.empty();
+                        run.onServing();
+                        server.complete(started);
+                    } catch (IOException | RuntimeException e) {
+                        server.completeExceptionally(e);
+                        CloseHelper.quietClose(run);
+                    }
+                })
+                .start();
     }
 
     /** Runs a subcommand of {@code tern standby}, and returns its exit status. */
@@ -57,7 +62,8 @@ final class InProcessStandby implements AutoCloseable {
     void awaitDataOf(Instant time) {
         DocumentedCluster.patiently().atMost(Duration.ofSeconds(40)).untilAsserted(() -> {
             assertThat(run("status")).as(output()).isZero();
-            assertThat(Instant.parse(tern.json().text("dataTime", ""))).isAfterOrEqualTo(time.truncatedTo(ChronoUnit.MILLIS));
+            assertThat(Instant.parse(tern.json().text("dataTime", "")))
+                    .isAfterOrEqualTo(time.truncatedTo(ChronoUnit.MILLIS));
         });
     }
 

@@ -31,7 +31,10 @@ class StandbyTest {
 
     private String[] continuous(String... more) {
         return Stream.concat(
-                        Stream.of("backup.destination=" + folder.resolve("store"), "backup.continuous=true", "log.segment-size=2MiB"),
+                        Stream.of(
+                                "backup.destination=" + folder.resolve("store"),
+                                "backup.continuous=true",
+                                "log.segment-size=2MiB"),
                         Stream.of(more))
                 .toArray(String[]::new);
     }
@@ -63,14 +66,18 @@ class StandbyTest {
 
     private static void assertFenced(ServerFixture server) {
         var tern = new ServerCommands(server.address());
-        DocumentedCluster.patiently().atMost(Duration.ofSeconds(30)).until(() -> server.state().contains(SiteFence.KEY));
-        assertThat(tern.alone("pub", "orders", "--body", "rejected", "--timeout", "1", "--connect", server.address())).isOne();
+        DocumentedCluster.patiently()
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> server.state().contains(SiteFence.KEY));
+        assertThat(tern.alone("pub", "orders", "--body", "rejected", "--timeout", "1", "--connect", server.address()))
+                .isOne();
         assertThat(tern.err()).contains("fenced");
     }
 
     @Test
     void aPlannedSwitchAndItsReturnLoseNothingAndCopyNoLog() throws Exception {
-        try (var second = standby("b"); var third = standby("c")) {
+        try (var second = standby("b");
+                var third = standby("c")) {
             try (var first = ServerFixture.start(folder.resolve("a"), continuous())) {
                 awaitBody(second, first, "one");
                 awaitBody(third, first, "two");
@@ -85,7 +92,8 @@ class StandbyTest {
             assertThat(tern.bodies()).containsExactly("three");
             awaitBody(third, second.server(), "four");
 
-            Path segment = StandbyDirectory.list(folder.resolve("a/shard-0/log"), "0+\\..*|0+").get(0);
+            Path segment = StandbyDirectory.list(folder.resolve("a/shard-0/log"), "0+\\..*|0+")
+                    .get(0);
             Path link = Files.createLink(folder.resolve("link"), segment);
             try (var back = standby("a")) {
                 awaitBody(back, second.server(), "five");
@@ -105,9 +113,13 @@ class StandbyTest {
             try (var first = ServerFixture.start(folder.resolve("a"), continuous())) {
                 awaitBody(second, first, "kept");
             }
-            try (var cutOff = ServerFixture.start(folder.resolve("a")); TernMQ mq = TernMQ.open("tern://" + cutOff.address())) {
+            try (var cutOff = ServerFixture.start(folder.resolve("a"));
+                    TernMQ mq = TernMQ.open("tern://" + cutOff.address())) {
                 Instant unused = send(cutOff, "lost");
-                mq.send(Message.to("orders").body("later").delay(Duration.ofHours(1)).replacing("job-1"));
+                mq.send(Message.to("orders")
+                        .body("later")
+                        .delay(Duration.ofHours(1))
+                        .replacing("job-1"));
             }
             assertThat(second.promote("")).isFalse();
             Instant unused = send(second.server(), "new");
@@ -115,7 +127,8 @@ class StandbyTest {
             try (var returned = ServerFixture.start(folder.resolve("a"), continuous())) {
                 assertThat(returned.state().contains(SiteFence.KEY)).isTrue();
             }
-            try (var old = standby("a"); TernMQ mq = TernMQ.open("tern://" + second.server().address())) {
+            try (var old = standby("a");
+                    TernMQ mq = TernMQ.open("tern://" + second.server().address())) {
                 awaitBody(old, second.server(), "newer");
                 String tail = "tail --timeout 30 --connect " + second.server().address();
                 assertThat(old.run(tail)).as(old.output()).isZero();
@@ -151,33 +164,46 @@ class StandbyTest {
     void aClusterWithTwoShardsIsFencedAfterALeaderChangeAndLosesNothing() throws Exception {
         int port = NodePorts.find(1).get(0);
         try (var cluster = new DocumentedCluster(folder.resolve("cluster"), 2)) {
-            for (String command : DocumentedCluster.documented("## Start a cluster").subList(0, 3)) {
-                cluster.start(command + " --set backup.continuous=true --set backup.destination=" + folder.resolve("store"));
+            for (String command :
+                    DocumentedCluster.documented("## Start a cluster").subList(0, 3)) {
+                cluster.start(
+                        command + " --set backup.continuous=true --set backup.destination=" + folder.resolve("store"));
             }
             for (int node = 1; node <= 3; node++) {
                 cluster.node(node).awaitReady();
             }
             Instant begin = Instant.now();
             cluster.send(1);
-            try (var second = new InProcessStandby(folder.resolve("b"), folder.resolve("store"), continuous("broker.port=" + port, "grpc.enabled=false"))) {
+            try (var second = new InProcessStandby(
+                    folder.resolve("b"),
+                    folder.resolve("store"),
+                    continuous("broker.port=" + port, "grpc.enabled=false"))) {
                 second.awaitDataOf(begin);
                 cluster.transferTo(2);
                 cluster.transferTo(3);
                 cluster.send(1);
 
                 assertThat(second.promote(" --planned")).isTrue();
-                assertThat(bodies(second.server())).contains("order-0-end", "order-1-end", "order-2-end", "order-3-end");
+                assertThat(bodies(second.server()))
+                        .contains("order-0-end", "order-1-end", "order-2-end", "order-3-end");
                 cluster.transferTo(1);
                 for (String broker : List.of("broker-a", "broker-a-shard-1")) {
-                    DocumentedCluster.patiently().untilAsserted(() -> assertThat(
-                            cluster.request(1, "POST", "/api/v1/topics/orders/messages?broker=" + broker, "late").body()).contains("fenced"));
+                    DocumentedCluster.patiently()
+                            .untilAsserted(() -> assertThat(cluster.request(
+                                                    1,
+                                                    "POST",
+                                                    "/api/v1/topics/orders/messages?broker=" + broker,
+                                                    "late")
+                                            .body())
+                                    .contains("fenced"));
                 }
                 for (int node = 1; node <= 3; node++) {
                     cluster.stop(node);
                 }
                 try (var back = new InProcessStandby(cluster.data(1), "tern://127.0.0.1:" + port)) {
                     awaitBody(back, second.server(), "way-back");
-                    assertThat(StandbyDirectory.list(cluster.data(1), "diverged.*")).isEmpty();
+                    assertThat(StandbyDirectory.list(cluster.data(1), "diverged.*"))
+                            .isEmpty();
                 }
             }
         }
@@ -187,16 +213,25 @@ class StandbyTest {
     void aStandbyWithoutDataSaysWhatItIsAndCannotBePromoted() throws Exception {
         int port = NodePorts.find(1).get(0);
         Path data = folder.resolve("b");
-        try (var standby = new InProcessStandby(data, folder.resolve("store"), "broker.port=" + port, "http.port=" + (port - 3), "mqtt.port=" + (port - 4))) {
-            DocumentedCluster.patiently().until(() -> standby.run("status") == 1 && standby.output().contains("standby-behind"));
+        try (var standby = new InProcessStandby(
+                data,
+                folder.resolve("store"),
+                "broker.port=" + port,
+                "http.port=" + (port - 3),
+                "mqtt.port=" + (port - 4))) {
+            DocumentedCluster.patiently()
+                    .until(() -> standby.run("status") == 1 && standby.output().contains("standby-behind"));
             assertThat(standby.run("promote --force")).isOne();
             assertThat(standby.output()).contains("no data yet");
 
-            assertThat(exchange(port - 3, "GET /metrics HTTP/1.1\r\n\r\n")).contains("200", "ternmq_standby_problems 1");
-            assertThat(exchange(port - 3, "GET /api/v1/topics HTTP/1.1\r\n\r\n")).contains("503", "is a standby");
+            assertThat(exchange(port - 3, "GET /metrics HTTP/1.1\r\n\r\n"))
+                    .contains("200", "ternmq_standby_problems 1");
+            assertThat(exchange(port - 3, "GET /api/v1/topics HTTP/1.1\r\n\r\n"))
+                    .contains("503", "is a standby");
             assertThat(exchange(port - 4, "\u0010\r\0\4MQTT\5\2\0\0\0\0\0")).contains("is a standby");
             var tern = new ServerCommands("");
-            assertThat(tern.alone("pub", "orders", "--body", "x", "--timeout", "1", "--connect", "127.0.0.1:" + port)).isOne();
+            assertThat(tern.alone("pub", "orders", "--body", "x", "--timeout", "1", "--connect", "127.0.0.1:" + port))
+                    .isOne();
             assertThat(tern.err()).contains("is a standby");
             assertThatThrownBy(() -> ServerFixture.start(data)).hasMessageContaining("belongs to a standby");
         }

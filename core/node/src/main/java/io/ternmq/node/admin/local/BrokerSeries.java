@@ -308,7 +308,13 @@ record BrokerSeries(Broker broker) {
         metrics.gauge("ternmq_waiting_commands", "Commands queued for the shard")
                 .value(stats.mailboxCount());
         metrics.gauge(WRITABLE, WRITABLE_HELP)
-                .value(stats.stoppedReason() == null && broker.readOnlyReason() == null && !broker.catalog().table().contains(SiteFence.KEY) && !space.isFull() ? 1 : 0);
+                .value(
+                        stats.stoppedReason() == null
+                                        && broker.readOnlyReason() == null
+                                        && !broker.catalog().table().contains(SiteFence.KEY)
+                                        && !space.isFull()
+                                ? 1
+                                : 0);
         metrics.gauge("ternmq_disk_reserved_bytes", "Free disk space below which sends are rejected")
                 .value(space.reservedBytes());
         metrics.gauge("ternmq_log_reclaimable_bytes", "Estimated disk space that deleted messages still take")

@@ -33,7 +33,8 @@ record ShardConditions(LocalShard shard, AdminSettings settings) {
             problems.add(problem(ProblemKind.READ_ONLY, "read-only: " + readOnly));
         }
         if (broker.catalog().table().contains(SiteFence.KEY)) {
-            problems.add(problem(ProblemKind.SITE_FENCED, "fenced: a standby was promoted, and has replaced this site"));
+            problems.add(
+                    problem(ProblemKind.SITE_FENCED, "fenced: a standby was promoted, and has replaced this site"));
         }
         if (stats.corruptionCount() > 0) {
             problems.add(problem(
