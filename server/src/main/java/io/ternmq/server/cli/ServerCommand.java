@@ -24,7 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.agrona.concurrent.EpochClock;
-import org.agrona.concurrent.SystemNanoClock;
+import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /** {@code tern server}: runs until the process receives a stop signal. */
@@ -32,9 +32,11 @@ final class ServerCommand {
 
     private final Console console;
     private final EpochClock clock;
+    private final NanoClock nanoClock;
     private @Nullable ServerConfig settings;
 
-    ServerCommand(Console console, EpochClock clock) {
+    ServerCommand(Console console, EpochClock clock, NanoClock nanoClock) {
+        this.nanoClock = nanoClock;
         this.clock = clock;
         this.console = console;
     }
@@ -115,7 +117,7 @@ final class ServerCommand {
     }
 
     private int serveStandby(ServerArguments parsed) throws IOException {
-        var context = new CommandContext(console, clock, SystemNanoClock.INSTANCE, new ServerCommandParts());
+        var context = new CommandContext(console, clock, nanoClock, new ServerCommandParts());
         try (var run = new StandbyRun(StandbyPlan.of(parsed.settings()), context)) {
             try (var signal = new StopSignal()) {
                 if (!run.follow(signal::isStopped, parsed.json()) || signal.isStopped()) {
