@@ -110,7 +110,7 @@ class SettingsDocTest {
             entry("Addresses and ports", "(server|nameserver|broker|external)\\..*|grpc\\.(enabled|port)"),
             entry("Logins and TLS", "access.*|(audit|oidc|tls|grpc)\\..*"),
             entry("Storage and retention", "(log|flush)\\..*"),
-            entry("Backups", "backup\\..*"),
+            entry("Backups", "(backup|standby)\\..*"),
             entry("Topics, groups and transactions", "(topic|group|transaction)\\..*"),
             entry("Connections and memory", "(connection|memory)\\..*"),
             entry("Cluster", "(cluster|node)\\..*"),
