@@ -36,7 +36,8 @@ final class CommandTree {
             "settings",
             "mqtt",
             "upgrade",
-            "transaction");
+            "transaction",
+            "standby");
 
     private final CommandContext context;
     private final boolean isDatabase;
@@ -73,6 +74,12 @@ final class CommandTree {
         commands.put("copy", () -> OperatorCommandFactory.copy(context));
         commands.put("backup", () -> context.serverParts().backup(context));
         commands.put("restore", () -> context.serverParts().restore(context));
+        commands.put(
+                "standby",
+                () -> family(
+                        "Shows and promotes a standby, and recovers what a failover has lost.",
+                        context.serverParts().standby(context),
+                        arguments));
         commands.put("schedule", () -> TimerCommandFactory.schedule(context));
         commands.put("alert", () -> OperatorCommandFactory.alert(context));
         commands.put(

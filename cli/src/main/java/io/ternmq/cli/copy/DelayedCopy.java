@@ -7,7 +7,6 @@ import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.send.JobRequest;
-import io.ternmq.protocol.send.SendOptions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -162,14 +161,7 @@ final class DelayedCopy {
         if (jobKey != null
                 && reserved.isEmpty()
                 && delayed.dueMs() > engine.clock().millis()) {
-            message = new OutgoingMessage(
-                    message.id(),
-                    message.message(),
-                    message.body(),
-                    message.reserved(),
-                    0,
-                    message.original(),
-                    SendOptions.of(new JobRequest(JobRequest.Action.REPLACE, jobKey, 0, "")));
+            message = MessageContent.asJob(message, JobRequest.Action.REPLACE, jobKey);
         }
         topic.prepareSend();
         inFlight.add(sides.to()
