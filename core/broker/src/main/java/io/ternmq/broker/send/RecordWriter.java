@@ -296,8 +296,13 @@ final class RecordWriter {
 
     /** Returns a property's value; empty if it is not set. */
     String property(String name) {
+        return Objects.requireNonNullElse(findProperty(name), "");
+    }
+
+    @Nullable
+    String findProperty(String name) {
         DirectBuffer bytes = fields.propertiesBytes();
-        return Objects.requireNonNullElse(MessageProperties.find(bytes, 0, bytes.capacity(), name), "");
+        return MessageProperties.find(bytes, 0, bytes.capacity(), name);
     }
 
     Map<String, String> propertiesMap() {

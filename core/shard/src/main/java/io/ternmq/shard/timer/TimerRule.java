@@ -4,7 +4,9 @@ import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Interprets RocketMQ's timer properties. */
 public final class TimerRule {
@@ -19,25 +21,26 @@ public final class TimerRule {
      * Reads a message's requested delivery time. A delay in seconds takes precedence over one in milliseconds, and
      * both over a timestamp. A message already delivered by a timer is not timed again.
      *
+     * @param property returns the value for a name, or null
      * @param nowMs the shard time
      * @param timeAt converts wall-clock time to shard time
      * @return the due time in shard time, at most {@code nowMs} if already due; or {@link #NOT_TIMED}
      * @throws MalformedMessageException if the property is not a number or is too far ahead
      */
-    public static long dueMs(Map<String, String> properties, long nowMs, LongUnaryOperator timeAt) {
-        if (properties.containsKey(PropertyNames.TIMER_OUT_MS)) {
+    public static long dueMs(Function<String, @Nullable String> property, long nowMs, LongUnaryOperator timeAt) {
+        if (property.apply(PropertyNames.TIMER_OUT_MS) != null) {
             return NOT_TIMED;
         }
-        String seconds = properties.get(PropertyNames.TIMER_DELAY_SECONDS);
+        String seconds = property.apply(PropertyNames.TIMER_DELAY_SECONDS);
         if (seconds != null) {
             long secondsMax = TimeUnit.MILLISECONDS.toSeconds(DELAY_MS_MAX);
             return nowMs + TimeUnit.SECONDS.toMillis(number(PropertyNames.TIMER_DELAY_SECONDS, seconds, secondsMax));
         }
-        String millis = properties.get(PropertyNames.TIMER_DELAY_MS);
+        String millis = property.apply(PropertyNames.TIMER_DELAY_MS);
         if (millis != null) {
             return nowMs + number(PropertyNames.TIMER_DELAY_MS, millis, DELAY_MS_MAX);
         }
-        String timestamp = properties.get(PropertyNames.TIMER_DELIVER_MS);
+        String timestamp = property.apply(PropertyNames.TIMER_DELIVER_MS);
         return timestamp == null
                 ? NOT_TIMED
                 : timeAt.applyAsLong(number(PropertyNames.TIMER_DELIVER_MS, timestamp, nowMs + DELAY_MS_MAX));
