@@ -30,6 +30,11 @@ class SoakPartsTest {
     }
 
     @Test
+    void thePartThatBuildsAReleaseDependsOnAllThatIsPublished() throws Exception {
+        assertThat(soakParts("inputs", "packages")).anyMatch(file -> file.startsWith("spring/cloud-stream/src/main/"));
+    }
+
+    @Test
     void aPartThatFollowsTheManualDependsOnIt() throws Exception {
         assertThat(soakParts("inputs", "procedures")).contains("docs/operate/cluster.md");
     }
