@@ -1,5 +1,6 @@
 package io.ternmq.checker;
 
+import java.util.Set;
 import io.ternmq.checker.fault.Fault;
 import io.ternmq.checker.fault.Setup;
 import io.ternmq.checker.testbed.Applications;
@@ -40,7 +41,31 @@ enum Deployment {
     /** A standalone server, and applications that send through an outbox in PostgreSQL. */
     OUTBOX(Setup.SERVER),
     /** The same with MySQL. */
-    OUTBOX_MYSQL(Setup.SERVER);
+    OUTBOX_MYSQL(Setup.SERVER),
+    /** A standalone server with one or two shards, and a standby at a second site. */
+    SITES(Setup.SITES),
+    /** Three nodes with two or three shards, and a standby at a second site. */
+    CLUSTER_SITES(Setup.SITES);
+
+    /** The other workloads need what a failover does not promise, such as offsets that are never reused. */
+    private static final Set<Workload> OF_SITES = Set.of(
+            Workload.HTTP,
+            Workload.GRPC,
+            Workload.MQTT,
+            Workload.KAFKA,
+            Workload.ORDERED,
+            Workload.DELAYS,
+            Workload.CANCELLATIONS,
+            Workload.TRANSACTIONS,
+            Workload.DEDUPLICATION,
+            Workload.BULK,
+            Workload.RECEIVERS,
+            Workload.BROADCAST,
+            Workload.RETENTION,
+            Workload.USERS,
+            Workload.SHARE_GROUPS,
+            Workload.KAFKA_TRANSACTIONS,
+            Workload.ARCHIVE);
 
     final Setup setup;
 
@@ -60,6 +85,7 @@ enum Deployment {
                     // They need other protocols.
                     case BURST -> !hasOutbox() && this != NAMES;
                     case NEW_ADDRESSES, DNS_OUTAGE -> this == NAMES;
+                    case KILLED_LEADER -> this == CLUSTER_SITES;
                     case WRONG_SECRET, LONG_OUTAGE -> hasOutbox();
                     case ASYNCHRONOUS_FAILOVER -> database().isPresent();
                     case SPLIT_LEADERS -> this != CLUSTER && this != NAMES;
@@ -84,6 +110,9 @@ enum Deployment {
     }
 
     boolean serves(Workload workload) {
+        if (setup == Setup.SITES) {
+            return OF_SITES.contains(workload);
+        }
         // The retries of other protocols get new ids, which once cannot recognize.
         boolean hasAllProtocols = setup == Setup.CLUSTER || (setup == Setup.SERVER && !hasOutbox());
         return switch (workload) {
@@ -121,6 +150,7 @@ enum Deployment {
             case SHARDS -> new Layout(3, 3, 0);
             case SPREAD -> new Layout(4, 3, 3);
             case UNEQUAL_DISKS -> new Layout(3, 2, 0);
+            case CLUSTER_SITES -> new Layout(3, 2 + random.nextInt(2), 0);
             case GROWTH -> new Layout(1, 1, 0, true);
             case BACKUPS -> random.nextInt(4) == 0 ? new Layout(3, 1, 0) : new Layout(1, 1 + random.nextInt(2), 0);
             default -> new Layout(1, needs.shards() ? 2 : 1 + random.nextInt(2), 0);

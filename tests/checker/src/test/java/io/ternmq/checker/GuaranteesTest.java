@@ -39,6 +39,7 @@ class GuaranteesTest {
                         List.of(shards(), upgrade()),
                         ClusterSoakTest.scenarios(),
                         ShardsSoakTest.scenarios(),
+                        SitesSoakTest.scenarios(),
                         StandaloneSoakTest.scenarios())
                 .flatMap(List::stream)
                 .toList();

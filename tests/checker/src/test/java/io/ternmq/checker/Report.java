@@ -52,7 +52,7 @@ final class Report {
                                         .count() + "/" + history.results(read).size())
                         .toList());
         System.out.println("Faults, in seconds since " + origin + " UTC:");
-        history.stream(Type.FAULT, Type.RECOVERY, Type.LOST_COMMITS, Type.RESTORE, Type.EXIT)
+        history.stream(Type.FAULT, Type.RECOVERY, Type.LOST_COMMITS, Type.LOST_SITE, Type.TAIL, Type.RESTORE, Type.EXIT)
                 .sorted(Comparator.comparingLong(Operation::startMicros))
                 .forEach(this::print);
         violations.forEach((rule, broken) -> {

@@ -241,9 +241,7 @@ final class Run {
 
     private void inject(Schedule.Round round) {
         CompletableFuture.allOf(round.entries().stream()
-                        .map(entry -> CompletableFuture.runAsync(
-                                () -> inject(entry),
-                                work -> new Thread(work, entry.fault().name()).start()))
+                        .map(entry -> Testbed.start(entry.fault().name(), () -> inject(entry)))
                         .toArray(CompletableFuture[]::new))
                 .join();
     }

@@ -83,7 +83,7 @@ record Scenario(
         if (target.hasOutbox()) {
             drawn.add(Workload.OUTBOX);
         }
-        if (target == Deployment.UNEQUAL_DISKS) {
+        if (target == Deployment.UNEQUAL_DISKS || target.setup == Setup.SITES) {
             drawn.add(Workload.ARCHIVE);
         }
         return drawn;
@@ -112,6 +112,9 @@ record Scenario(
     Disks disks() {
         if (target == Deployment.UNEQUAL_DISKS) {
             return Disks.UNEQUAL;
+        }
+        if (target.setup == Setup.SITES) {
+            return seed % 3 == 0 ? Disks.SMALL : Disks.USUAL; // then an outage of the store leaves a gap
         }
         List<Fault> restoresToATime = List.of(Fault.POINT_IN_TIME_RESTORE, Fault.TOPIC_RECOVERY);
         return needs().archive() && survivable().noneMatch(restoresToATime::contains) ? Disks.SMALL : Disks.USUAL;
@@ -154,7 +157,8 @@ record Scenario(
                 schedule().faults().anyMatch(Fault::needsTransactions),
                 workloads().contains(Workload.ARCHIVE),
                 target == Deployment.BACKUPS,
-                target == Deployment.UNEQUAL_DISKS);
+                target == Deployment.UNEQUAL_DISKS,
+                target.setup == Setup.SITES);
     }
 
     boolean upgrades() {

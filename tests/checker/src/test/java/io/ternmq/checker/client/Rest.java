@@ -77,6 +77,23 @@ public final class Rest {
         }
     }
 
+    /** Returns a page outside the API, such as {@code /metrics}; empty unless its status is 200. */
+    public Optional<String> page(String host, String path) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + host + ":" + PORT + path))
+                .timeout(timeout)
+                .build();
+        try {
+            return Optional.of(client.send(request, HttpResponse.BodyHandlers.ofString()))
+                    .filter(response -> response.statusCode() == HttpURLConnection.HTTP_OK)
+                    .map(HttpResponse::body);
+        } catch (IOException e) {
+            return Optional.empty();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+    }
+
     public static String json(Object value) throws IOException {
         return JSON.writeValueAsString(value);
     }

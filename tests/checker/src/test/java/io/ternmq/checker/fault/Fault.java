@@ -1,5 +1,6 @@
 package io.ternmq.checker.fault;
 
+import static io.ternmq.checker.fault.Setup.SITES;
 import static io.ternmq.checker.fault.Setup.BACKUPS;
 import static io.ternmq.checker.fault.Setup.CLUSTER;
 import static io.ternmq.checker.fault.Setup.DATABASE;
@@ -14,16 +15,16 @@ import java.util.function.Consumer;
 /** What can go wrong. Each fault stays within what the manual promises to survive. */
 @SuppressWarnings("ImmutableEnumChecker") // references to static methods, and immutable lists
 public enum Fault {
-    KILL(Scope.SHARED, ProcessFaults::kill, CLUSTER, SERVER, FILE, DATABASE, BACKUPS),
-    RESTART(Scope.SHARED, ProcessFaults::restart, CLUSTER, SERVER, FILE, BACKUPS),
-    PAUSE(Scope.SHARED, ProcessFaults::pause, CLUSTER, SERVER, FILE, DATABASE),
-    CRASH_POINT(Scope.SHARED, ProcessFaults::crashPoint, CLUSTER, SERVER, FILE, BACKUPS),
+    KILL(Scope.SHARED, ProcessFaults::kill, CLUSTER, SERVER, FILE, DATABASE, BACKUPS, SITES),
+    RESTART(Scope.SHARED, ProcessFaults::restart, CLUSTER, SERVER, FILE, BACKUPS, SITES),
+    PAUSE(Scope.SHARED, ProcessFaults::pause, CLUSTER, SERVER, FILE, DATABASE, SITES),
+    CRASH_POINT(Scope.SHARED, ProcessFaults::crashPoint, CLUSTER, SERVER, FILE, BACKUPS, SITES),
     CLOCK_JUMP(Scope.SHARED, ProcessFaults::clockJump, CLUSTER, SERVER, FILE, DATABASE, BACKUPS),
-    CLIENT_KILL(Scope.SHARED, ProcessFaults::killClient, CLUSTER, SERVER, DATABASE),
+    CLIENT_KILL(Scope.SHARED, ProcessFaults::killClient, CLUSTER, SERVER, DATABASE, SITES),
     CLIENT_PAUSE(Scope.SHARED, ProcessFaults::pauseClient, CLUSTER, SERVER, DATABASE),
     BURST(Scope.ALONE, Overload::burst, CLUSTER, SERVER),
 
-    FULL_PARTITION(Scope.SHARED, NetworkFaults::isolate, CLUSTER, SERVER, DATABASE),
+    FULL_PARTITION(Scope.SHARED, NetworkFaults::isolate, CLUSTER, SERVER, DATABASE, SITES),
     PARTIAL_PARTITION(Scope.SHARED, NetworkFaults::cutOneLink, CLUSTER, SERVER, DATABASE),
     ONE_WAY_PARTITION(Scope.SHARED, NetworkFaults::cutOneWay, CLUSTER, SERVER, DATABASE),
     PACKET_LOSS(Scope.SHARED, NetworkFaults::losePackets, CLUSTER, SERVER, DATABASE),
@@ -34,7 +35,7 @@ public enum Fault {
     STALLED_DISK(Scope.SHARED, DiskFaults::stall, CLUSTER, SERVER, FILE, DATABASE),
     SLOW_DISK(Scope.SHARED, DiskFaults::slowDown, CLUSTER, SERVER, FILE, DATABASE),
     FULL_DISK(Scope.SHARED, DiskFaults::fill, CLUSTER, SERVER, FILE, DATABASE),
-    POWER_LOSS(Scope.SHARED, DiskFaults::cutPower, CLUSTER, SERVER, FILE, DATABASE, BACKUPS),
+    POWER_LOSS(Scope.SHARED, DiskFaults::cutPower, CLUSTER, SERVER, FILE, DATABASE, BACKUPS, SITES),
     LASTING_NODE_LOSS(Scope.ALONE, LastingFaults::loseNode, CLUSTER),
     LASTING_QUORUM_LOSS(Scope.ALONE, LastingFaults::loseQuorum, CLUSTER),
     LASTING_FULL_DISK(Scope.ALONE, LastingFaults::fillDisk, CLUSTER, SERVER),
@@ -59,7 +60,7 @@ public enum Fault {
     RESCUE(Scope.ALONE, fault -> procedures(fault).rescue(), CLUSTER),
     RESTORE(Scope.ALONE, fault -> procedures(fault).restore(), CLUSTER, SERVER),
     /** Only in the first round. The run then starts on the released version. */
-    UPGRADE(Scope.PROCEDURE, Upgrades::upgrade, CLUSTER, SERVER, FILE, DATABASE),
+    UPGRADE(Scope.PROCEDURE, Upgrades::upgrade, CLUSTER, SERVER, FILE, DATABASE, SITES),
 
     // Only as steps of the target growth.
     FORM_CLUSTER(Scope.PROCEDURE, fault -> procedures(fault).formCluster()),
@@ -78,6 +79,16 @@ public enum Fault {
     READ_ONLY(Scope.PROCEDURE, DatabaseFaults::readOnly, DATABASE),
     LOCKOUT(Scope.PROCEDURE, DatabaseFaults::lockOut, DATABASE),
     DEADLOCKS(Scope.SHARED, DatabaseFaults::deadlocks, DATABASE),
+
+    PLANNED_SWITCH(Scope.ALONE, SiteFaults::switchAsPlanned, SITES),
+    LOST_SITE(Scope.ALONE, SiteFaults::loseSite, SITES),
+    ISOLATED_SITE(Scope.ALONE, SiteFaults::isolateSite, SITES),
+    INTERRUPTED_PROMOTION(Scope.ALONE, SiteFaults::interruptPromotion, SITES),
+    LASTING_CUT_LINK(Scope.ALONE, SiteFaults::cutLinkUntilNamed, SITES),
+    FULL_DESTINATION(Scope.ALONE, SiteFaults::fillDestination, SITES),
+    CUT_LINK(Scope.SHARED, SiteFaults::cutLink, SITES),
+    KILLED_STANDBY(Scope.SHARED, SiteFaults::killStandby, SITES),
+    KILLED_LEADER(Scope.SHARED, SiteFaults::killLeader, SITES),
 
     // Only for applications with an outbox.
     WRONG_SECRET(Scope.SHARED, OutboxFaults::wrongSecret, SERVER),

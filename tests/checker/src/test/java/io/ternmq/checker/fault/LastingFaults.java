@@ -82,7 +82,7 @@ final class LastingFaults {
                 () -> fault.servers().problems().record(server).isPresent());
     }
 
-    private static void holdUntilNamed(Injection fault, Machine witness, String problem, Runnable renew) {
+    static void holdUntilNamed(Injection fault, Machine witness, String problem, Runnable renew) {
         Recorder.Call lasting = fault.testbed
                 .recorder()
                 .invoke(Operation.of(witness.name(), Type.LASTING_FAULT).key(problem));

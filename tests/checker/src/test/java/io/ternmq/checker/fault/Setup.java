@@ -7,5 +7,7 @@ public enum Setup {
     FILE,
     DATABASE,
     /** A server or cluster whose clients tolerate a restore that takes it back in time. */
-    BACKUPS
+    BACKUPS,
+    /** A server or cluster with a standby at a second site. */
+    SITES
 }

@@ -21,6 +21,7 @@ public final class History {
             Type.DELETE_TOPIC,
             Type.PURGE,
             Type.CONFIGURE,
+            Type.REVOKE,
             Type.SEND,
             Type.PREPARE,
             Type.JOINED_SEND,
@@ -30,6 +31,7 @@ public final class History {
             Type.READ,
             Type.DESCRIBE);
 
+    private final List<Operation> discarded = new ArrayList<>();
     private final Map<Type, List<Operation>> byType = new EnumMap<>(Type.class);
     private final Map<Type, Map<String, List<Operation>>> byId = new EnumMap<>(Type.class);
     private final Map<Type, Map<String, List<Operation>>> byTopic = new EnumMap<>(Type.class);
@@ -37,16 +39,24 @@ public final class History {
 
     public History(Collection<Operation> operations) {
         List<Operation> losses = operations.stream()
-                .filter(operation -> operation.type() == Type.LOST_COMMITS)
+                .filter(operation -> operation.type() == Type.LOST_COMMITS || operation.type() == Type.LOST_SITE)
                 .toList();
         for (Operation operation : operations) {
             boolean isDiscarded = operation.isOk()
                     && COMMITS.contains(operation.type())
                     && losses.stream().anyMatch(loss -> operation.overlaps(loss.startMicros(), loss.endMicros()));
+            if (isDiscarded) {
+                discarded.add(operation);
+            }
             byType.computeIfAbsent(operation.type(), type -> new ArrayList<>())
                     .add(isDiscarded ? operation.withUnknownOutcome("OK, but not replicated") : operation);
         }
         byType.values().forEach(list -> list.sort(Comparator.comparingLong(Operation::startMicros)));
+    }
+
+    /** Returns the commits that were acknowledged and may have been discarded. Elsewhere their outcome is unknown. */
+    public List<Operation> discarded() {
+        return discarded;
     }
 
     public List<Operation> all(Type type) {

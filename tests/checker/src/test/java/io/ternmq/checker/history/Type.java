@@ -125,6 +125,16 @@ public enum Type {
     GOAL,
     /** A restore, or a database failover with asynchronous replication, discarded the commits of this period. */
     LOST_COMMITS,
+    /** An unplanned promotion may have discarded the commits of this period, which ends when the clients have moved. */
+    LOST_SITE,
+    /** The machine has replaced a site, and nothing may be lost. */
+    PLANNED_SWITCH,
+    /** Appends the messages that only a replaced site has. The value is their number. */
+    TAIL,
+    /** The site could not reach its backup destination. With the key "full", it could still read it. */
+    STORE_OUTAGE,
+    /** Sends directly to a machine of the site. The value is the number of promotions that have led to that site. */
+    PROBE,
     /** In this period, no node could reach a majority of the members. */
     NO_QUORUM,
     /** The node stood for election in the shard whose number is the value. */

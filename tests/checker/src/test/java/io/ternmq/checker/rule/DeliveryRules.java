@@ -100,9 +100,12 @@ final class DeliveryRules {
                 && new Impact(history, ack.shard(), ack.startMicros(), ack.endMicros()).isImpaired(again.machine());
     }
 
+    /** A standby has the groups' progress of the same moment as the messages, so its promotion undoes nothing earlier. */
     static boolean areCommitsLost(History history, Operation first, Operation again) {
         return history.stream(Type.LOST_COMMITS)
-                .anyMatch(failover -> failover.overlaps(first.startMicros(), again.endMicros()));
+                        .anyMatch(failover -> failover.overlaps(first.startMicros(), again.endMicros()))
+                || history.stream(Type.LOST_SITE)
+                        .anyMatch(loss -> loss.overlaps(first.startMicros(), first.endMicros()));
     }
 
     /** Responses can overtake each other, so either lease may be the first. */

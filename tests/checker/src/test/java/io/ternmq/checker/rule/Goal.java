@@ -58,7 +58,12 @@ public enum Goal {
     /** A second application committed a send in the same outbox tables. */
     SECOND_APPLICATION,
     /** The list of problems named a fault. */
-    NAMED_FAULT;
+    NAMED_FAULT,
+    PLANNED_SWITCH,
+    /** A message that only a lost site had was appended to the new site. */
+    RECOVERED_TAIL,
+    /** A site that was cut off acknowledged a send after its successor had. */
+    TWO_ACTIVE_SITES;
 
     static Stream<Violation> violations(History history) {
         return missing(history).stream().map(goal -> Violation.of("the run never reached " + goal));
@@ -150,6 +155,10 @@ public enum Goal {
             case COMMIT_WITH_WRONG_SECRET -> commitsOf(history, "app3");
             case SECOND_APPLICATION -> commitsOf(history, "payroll");
             case NAMED_FAULT -> count(history, Type.LASTING_FAULT, fault -> ProblemRules.isNamed(history, fault));
+            case PLANNED_SWITCH -> history.all(Type.PLANNED_SWITCH).size();
+            case RECOVERED_TAIL ->
+                history.stream(Type.TAIL).mapToLong(Operation::value).sum();
+            case TWO_ACTIVE_SITES -> SiteRules.overlappingProbes(history).count();
             case SURPLUS_SEGMENT -> SpaceRules.surplusSegments(history);
             case COMPRESSED_BATCH ->
                 BatchCoverage.countsByGroup(history).values().stream()

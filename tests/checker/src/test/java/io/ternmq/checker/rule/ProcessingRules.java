@@ -26,6 +26,9 @@ final class ProcessingRules {
         List<Operation> visible = history.stream(Type.TRANSACTIONAL_SEND, Type.POSTING)
                 .filter(output ->
                         PendingRules.appearances(history, output).findAny().isPresent())
+                .filter(output -> !SiteRules.mayBeInTail(history, output))
+                .filter(output -> history.sendsOf(output.field(Field.INPUT)).stream()
+                        .noneMatch(input -> SiteRules.mayReachBothSites(history, input)))
                 .toList();
         return TransactionRules.conflicts(
                 visible,

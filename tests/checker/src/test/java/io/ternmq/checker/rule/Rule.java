@@ -72,6 +72,14 @@ public enum Rule {
     DUPLICATE_OUTPUTS(true, ProcessingRules::duplicates),
     /** A restore holds exactly what was acknowledged up to its restore point, or fails because of a wrong clock. */
     RESTORES(true, RestoreRules::violations),
+    /** An unplanned promotion lacks only the last seconds before the loss of the site, or of its link to the store. */
+    LOSS_WINDOW(true, SiteRules::lossWindow),
+    /** A promoted site has all records of a transaction, or none. */
+    SPLIT_TRANSACTIONS(true, SiteRules::splitTransactions),
+    /** Once its successor has acknowledged a send, a site that can read the store acknowledges none. */
+    SINGLE_SITE(true, SiteRules::singleSite),
+    /** An outage of the backup destination stops no send. */
+    STORE_OUTAGES(true, SiteRules::storeOutages),
     /** The replicas of a shard hold the same bytes. */
     REPLICAS(true, SystemRules::replicas),
     /** No process exits unless a fault explains it. */
@@ -84,6 +92,8 @@ public enum Rule {
     RECOVERY(true, Recovery::violations),
     /** Every delayed message that was not cancelled, and every committed transaction, reaches its topic. */
     PENDING_MESSAGES(false, PendingRules::pendingMessages),
+    /** Once the tail of a lost site is appended, no acknowledged message is missing. */
+    TAIL(false, SiteRules::tail),
     /** A schedule sends exactly one message for each fire time. */
     SCHEDULES(false, ScheduleRules::violations),
     /** Expired messages are deleted. */

@@ -25,7 +25,7 @@ class RuleTest {
     }
 
     static Stream<Arguments> all() {
-        return Stream.of(histories(), TransactionHistories.all(), ExceptionHistories.all())
+        return Stream.of(histories(), TransactionHistories.all(), ExceptionHistories.all(), SiteHistories.all())
                 .flatMap(rows -> rows);
     }
 

@@ -232,8 +232,12 @@ final class Script {
     }
 
     Script sendSlowly(String id) {
+        return sendDuring(id, script -> script.pass(5));
+    }
+
+    Script sendDuring(String id, Consumer<Script> steps) {
         long startMicros = nowMicros + 1;
-        pass(5);
+        steps.accept(this);
         operations.add(operation(Type.SEND).id(id).build(Outcome.OK, startMicros, nowMicros));
         return this;
     }

@@ -209,6 +209,10 @@ final class StorageRules {
         if (history.hasTrait(first.topic(), Trait.DEDUPLICATED)) {
             return false;
         }
+        if (copies.size() == 2
+                && history.sendsOf(first.id()).stream().anyMatch(send -> SiteRules.mayReachBothSites(history, send))) {
+            return true;
+        }
         return history.sendsOf(first.id()).stream()
                 .filter(send -> !Retries.isIdempotent(history, send))
                 .anyMatch(send -> Retries.isSlow(send)

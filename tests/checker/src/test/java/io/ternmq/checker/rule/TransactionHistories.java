@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.Arguments;
 final class TransactionHistories {
     private TransactionHistories() {}
 
-    private static Arguments row(
+    static Arguments row(
             Rule rule, String name, Consumer<TransactionScript> legal, Consumer<TransactionScript> doctored) {
         return RuleTest.row(
                 rule,

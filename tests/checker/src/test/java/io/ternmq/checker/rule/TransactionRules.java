@@ -28,7 +28,7 @@ final class TransactionRules {
 
     static Stream<Violation> commitRetries(History history) {
         return history.stream(Type.COMMIT)
-                .filter(Operation::isFailed)
+                .filter(commit -> commit.isFailed() && !SiteRules.mayBeInTail(history, commit))
                 .flatMap(failed -> proofOfCommit(history, failed).stream()
                         .map(proof -> Violation.of("a commit that took effect was reported as failed", failed, proof)));
     }
@@ -62,6 +62,8 @@ final class TransactionRules {
                 .flatMap(topic -> Stream.of(Type.TRANSACTIONAL_SEND, Type.DELIVER, Type.STORED)
                         .flatMap(type -> history.ofTopic(type, topic).stream()))
                 .filter(Operation::isOk)
+                .filter(record -> history.ofMessage(Type.TRANSACTIONAL_SEND, record.id()).stream()
+                        .noneMatch(send -> SiteRules.mayBeInTail(history, send)))
                 .toList();
         return Stream.concat(
                 conflicts(located, Operation::id, StorageRules::position, "a record has two offsets"),

@@ -113,7 +113,16 @@ final class TransactionScript {
 
     /** The final read of the outputs. */
     TransactionScript read(String... ids) {
-        add(operation(Type.READ).key(OUTPUT).value(1), Outcome.OK);
+        return read(1, ids);
+    }
+
+    /** A read of the outputs while the senders are still running. */
+    TransactionScript readEarly(String... ids) {
+        return read(0, ids);
+    }
+
+    private TransactionScript read(int value, String... ids) {
+        add(operation(Type.READ).key(OUTPUT).value(value), Outcome.OK);
         Stream.of(ids).forEach(id -> add(record(Type.STORED, id).key(OUTPUT), Outcome.OK));
         return this;
     }

@@ -1,5 +1,6 @@
 package io.ternmq.checker.testbed;
 
+import java.util.List;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Recorder;
@@ -26,12 +27,15 @@ final class LeaderMonitor {
     }
 
     void poll() {
-        var standalone = new NodeFiles(target.hosts().get(0), Operation.ANY_SHARD);
+        List<NodeFiles> before = List.copyOf(leaders.keySet());
         if (!target.layout().isCluster()) {
+            var standalone = new NodeFiles(target.servers().get(0), Operation.ANY_SHARD);
+            before.stream().filter(leader -> !leader.equals(standalone)).forEach(this::end);
+            votes.clear(); // a cluster that is formed later counts its terms from the start
             begin(standalone);
             return;
         }
-        end(standalone);
+        before.stream().filter(leader -> leader.shard() == Operation.ANY_SHARD).forEach(this::end);
         for (int shard = 0; shard < target.layout().shards(); shard++) {
             for (Machine host : target.hosts()) {
                 poll(new NodeFiles(host, shard));

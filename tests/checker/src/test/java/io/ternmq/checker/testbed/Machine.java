@@ -47,6 +47,7 @@ public final class Machine {
     private volatile Process process;
     private boolean isStopping;
     private boolean mayExit;
+    private boolean isServing = true;
     private int holds = 1;
     private int pauses;
     private long crashesSeen;
@@ -122,6 +123,14 @@ public final class Machine {
         mayExit = true;
     }
 
+    /** The downtime of a standby or a replaced site is not recorded, so that it excuses nothing. */
+    synchronized void setServing(boolean serves) {
+        isServing = serves;
+        if (!serves) {
+            endDowntime();
+        }
+    }
+
     /** Kills the service, and holds it down until {@link #release}. */
     public synchronized void kill() {
         noticeExit();
@@ -189,7 +198,7 @@ public final class Machine {
     }
 
     private synchronized void beginDowntime() {
-        if (process != null && !isDown()) {
+        if (process != null && isServing && !isDown()) {
             downtime.set(recorder.invoke(Operation.of(name, Type.DOWNTIME)));
         }
     }

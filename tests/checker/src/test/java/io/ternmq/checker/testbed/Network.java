@@ -1,5 +1,6 @@
 package io.ternmq.checker.testbed;
 
+import java.util.Map;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Recorder;
@@ -10,6 +11,8 @@ import java.util.List;
 
 /** The firewall between the loopback addresses of the machines. Thread-safe. */
 public final class Network {
+    private static final String RESET = "tcp flags & rst == 0 reject with tcp reset";
+
     private final List<Link> rules = new ArrayList<>();
     private final Recorder recorder;
 
@@ -53,9 +56,8 @@ public final class Network {
 
     /** Resets each connection between the two sides at its next packet. */
     public Cut reset(Collection<Machine> side, Collection<Machine> otherSide) {
-        String action = "tcp flags & rst == 0 reject with tcp reset";
-        List<Link> both = links(side, otherSide, action);
-        both.addAll(links(otherSide, side, action));
+        List<Link> both = links(side, otherSide, RESET);
+        both.addAll(links(otherSide, side, RESET));
         return add(both);
     }
 
@@ -106,16 +108,22 @@ public final class Network {
     }
 
     /** Moves a virtual address to the machine, which resets the connections that were begun with its predecessor. */
-    synchronized void redirect(String virtualAddress, Machine machine) {
-        Shell.run(
-                "nft",
-                String.join(
-                        "; ",
-                        "flush chain ip run output",
-                        "add rule ip run output ip daddr " + virtualAddress + " dnat to " + machine.address(),
-                        "add chain ip run moved { type filter hook input priority 1; }",
-                        "flush chain ip run moved",
-                        "add rule ip run moved ct direction original ct original ip daddr " + virtualAddress
-                                + " ip daddr != " + machine.address() + " reject with tcp reset"));
+    void redirect(String virtualAddress, Machine machine) {
+        redirect(Map.of(virtualAddress, machine), List.of(), List.of());
+    }
+
+    /** Moves several virtual addresses at once, and also resets the clients' direct connections to the predecessors. */
+    synchronized void redirect(Map<String, Machine> routes, List<Machine> clients, List<Machine> predecessors) {
+        List<String> script = new ArrayList<>(List.of(
+                "flush chain ip run output",
+                "add chain ip run moved { type filter hook input priority 1; }",
+                "flush chain ip run moved"));
+        routes.forEach((virtualAddress, machine) -> {
+            script.add("add rule ip run output ip daddr " + virtualAddress + " dnat to " + machine.address());
+            script.add("add rule ip run moved ct direction original ct original ip daddr " + virtualAddress
+                    + " ip daddr != " + machine.address() + " reject with tcp reset");
+        });
+        links(clients, predecessors, RESET).forEach(link -> script.add("add rule ip run moved " + link.rule()));
+        Shell.run("nft", String.join("; ", script));
     }
 }

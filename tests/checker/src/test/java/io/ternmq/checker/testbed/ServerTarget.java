@@ -27,7 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Processes of {@code tern server}: one standalone server, or the nodes of a cluster and a spare machine. */
+/** Processes of {@code tern server}: one standalone server, or the nodes of a cluster and a spare machine. With
+ * {@link Sites}, the last machine is the second site instead. */
 public final class ServerTarget implements Target {
     static final int PORT = 10_911;
     private static final int PORTS_PER_SHARD = 10;
@@ -60,6 +61,7 @@ public final class ServerTarget implements Target {
     private final Backups backups;
     private final Optional<Backups> runningBackups;
     private final Optional<Administrator> administrator;
+    private final Optional<Sites> sites;
     private volatile Optional<Login> login = Optional.empty();
     private volatile Rest rest = new Rest(STATUS_TIMEOUT, login);
     private volatile Rest operatorRest = rest;
@@ -73,6 +75,7 @@ public final class ServerTarget implements Target {
      * @param archive small disks and segments, which are freed and erased soon
      * @param history freed segments stay for the next backup, so that every time between two can be restored
      * @param runningBackups during all faults, to a destination of their own
+     * @param standby at a second site
      */
     public record Needs(
             boolean users,
@@ -81,7 +84,7 @@ public final class ServerTarget implements Target {
             boolean shards,
             boolean archive,
             boolean history,
-            boolean runningBackups) {}
+            boolean runningBackups, boolean standby) {}
 
     /**
      * @param replicas 0 for every node
@@ -118,7 +121,7 @@ public final class ServerTarget implements Target {
         this.applicationVersion = applicationVersion;
         this.erasesSoon = needs.archive();
         this.keepsFreedSegments = needs.archive() && needs.history();
-        int hostCount = layout.isCluster() ? layout.nodes() + 1 : 1;
+        int hostCount = layout.isCluster() || needs.standby() ? layout.nodes() + 1 : 1;
         hosts = IntStream.rangeClosed(1, layout.grows() ? GROWN_NODES : hostCount)
                 .mapToObj(number -> testbed.add("node" + number, 10 + number))
                 .toList();
@@ -148,7 +151,7 @@ public final class ServerTarget implements Target {
         if (needs.archive()) {
             settings.add("log.reserve-size=16MiB");
         }
-        if (needs.compaction() || (needs.archive() && !needs.history())) {
+        if (needs.compaction() || (needs.archive() && !needs.history() && !needs.standby())) {
             settings.add("backup.grace=2s");
             testbed.recorder().record(Operation.of("run", Type.SHORT_GRACE).value(segmentKib * 1_024L));
         }
@@ -157,11 +160,13 @@ public final class ServerTarget implements Target {
         }
         administrator = needs.users() ? Optional.of(new Administrator(testbed)) : Optional.empty();
         administrator.ifPresent(user -> settings.add("access.key-file=" + user.keyFile()));
-        certificates = hosts.size() > 1 && random.nextInt(3) == 0
+        certificates = hosts.size() > 1 && !needs.standby() && random.nextInt(3) == 0
                 ? Optional.of(new NodeCertificates(testbed.scratch(), hosts))
                 : Optional.empty();
         hosts.forEach(host -> versions.put(host, version));
         versions.put(operator, applicationVersion);
+        sites = needs.standby() ? Optional.of(new Sites(this, testbed, hosts)) : Optional.empty();
+        sites.ifPresent(both -> versions.put(both.standby(), applicationVersion)); // it is upgraded first
         backups = new Backups(this, operator, testbed.scratch().resolve("backups"));
         runningBackups = Optional.of(
                         new Backups(this, operator, testbed.scratch().resolve("running-backups")))
@@ -184,12 +189,24 @@ public final class ServerTarget implements Target {
             Time.letPass(BACKUP_PAUSE);
             boolean unused = running.attempt();
         }));
-        applications.start(applicationVersion, "tern://" + address(), hosts);
+        sites.ifPresent(both -> {
+            both.activate(servers());
+            both.startStandby(both.standby());
+        });
+        applications.start(applicationVersion, "tern://" + address(), entrances());
     }
 
     /** Returns the addresses of all hosts, for a client. */
     String address() {
-        return addresses(hosts);
+        return addresses(entrances());
+    }
+
+    private List<Machine> entrances() {
+        return sites.map(Sites::entrances).orElse(hosts);
+    }
+
+    public Sites sites() {
+        return sites.orElseThrow();
     }
 
     /** Returns the release on which the applications have started, if they take part in the upgrade. */
@@ -199,7 +216,7 @@ public final class ServerTarget implements Target {
 
     /** Installs the version for the application's next start. */
     void installApplication(Machine application, Version version) {
-        applications.install(application, version, "tern://" + address(), hosts);
+        applications.install(application, version, "tern://" + address(), entrances());
     }
 
     Optional<Login> login() {
@@ -227,15 +244,19 @@ public final class ServerTarget implements Target {
 
     /** Makes the machine one of the first nodes of a new cluster, at its next start. */
     void bootstrap(Machine machine, List<Machine> firstNodes) {
-        bootstrapFlags.put(machine, layout.isCluster() ? List.of("--cluster", addresses(firstNodes)) : List.of());
-        install(machine, versions.get(machine));
+        install(machine, layout.isCluster() ? List.of("--cluster", addresses(firstNodes)) : List.of());
     }
 
     /** Makes the machine join the other members, at its next start. */
     void join(Machine machine) {
         List<Machine> others =
                 members.stream().filter(other -> !other.equals(machine)).toList();
-        bootstrapFlags.put(machine, List.of("--join", addresses(others)));
+        install(machine, List.of("--join", addresses(others)));
+    }
+
+    /** Sets the flags that say what the machine is, for its next start. */
+    void install(Machine machine, List<String> flags) {
+        bootstrapFlags.put(machine, flags);
         install(machine, versions.get(machine));
     }
 
@@ -254,6 +275,8 @@ public final class ServerTarget implements Target {
         command.addAll(bootstrapFlags.getOrDefault(machine, List.of()));
         Stream.concat(settings.stream(), layoutSettings(machine).stream())
                 .forEach(setting -> command.addAll(List.of("--set", setting)));
+        sites.ifPresent(both -> both.settings(machine, version)
+                .forEach(setting -> command.addAll(List.of("--set", setting))));
         if (erasesSoon && version.isOnClassPath()) { // the releases do not know the setting
             command.addAll(List.of("--set", "log.erasure-time=1m"));
         }
@@ -270,7 +293,7 @@ public final class ServerTarget implements Target {
 
     /** They keep naming the initial numbers of shards and replicas. */
     private List<String> layoutSettings(Machine machine) {
-        if (!layout.isCluster()) {
+        if (!layout.isCluster() || bootstrapFlags.getOrDefault(machine, List.of()).contains("--standby")) {
             return List.of("server.shards=" + initial.shards());
         }
         List<String> all = new ArrayList<>(List.of(
@@ -291,6 +314,13 @@ public final class ServerTarget implements Target {
         members.addAll(added);
         layout = new Layout(members.size(), layout.shards(), layout.replicas(), layout.grows());
         return added;
+    }
+
+    /** The list of members is never empty meanwhile, because other threads read it. */
+    void setMembers(List<Machine> machines) {
+        machines.stream().filter(machine -> !members.contains(machine)).forEach(members::add);
+        members.retainAll(machines);
+        layout = new Layout(machines.size(), layout.shards(), layout.replicas());
     }
 
     /** Kills the zone's nodes for good. The cluster still lists them as replicas. */
@@ -445,7 +475,7 @@ public final class ServerTarget implements Target {
 
     @Override
     public List<Machine> upgradeOrder() {
-        return hosts;
+        return sites.isPresent() ? servers() : hosts;
     }
 
     @Override
@@ -508,8 +538,17 @@ public final class ServerTarget implements Target {
 
     /** Sends a message that no rule looks at. */
     public boolean acceptsSend(Machine member) {
+        return acceptsSend(member, rest);
+    }
+
+    /** Like {@link #acceptsSend(Machine)}, with time for a busy machine. */
+    boolean acceptsSendSlowly(Machine member) {
+        return acceptsSend(member, operatorRest);
+    }
+
+    private static boolean acceptsSend(Machine member, Rest client) {
         try {
-            var unused = rest.call(member.address(), "POST", "topics/pause-probe/messages", "{\"body\": \"probe\"}");
+            var unused = client.call(member.address(), "POST", "topics/pause-probe/messages", "{\"body\": \"probe\"}");
             return true;
         } catch (IOException e) {
             return false;
@@ -559,6 +598,7 @@ public final class ServerTarget implements Target {
     @Override
     public void awaitNoProblems(List<String> lasting) {
         runningBackups.ifPresent(Backups::take);
+        sites.ifPresent(Sites::awaitStandby);
         List<String> expected = new ArrayList<>(lasting);
         lost.forEach(node -> expected.add("node-down " + node.host()));
         problems().awaitClear(servers(), expected);

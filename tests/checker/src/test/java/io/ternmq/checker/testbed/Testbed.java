@@ -1,5 +1,6 @@
 package io.ternmq.checker.testbed;
 
+import java.util.concurrent.CompletableFuture;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Recorder;
 import io.ternmq.checker.history.Time;
@@ -85,6 +86,11 @@ public final class Testbed {
         var thread = new Thread(loop, name);
         thread.setDaemon(true);
         thread.start();
+    }
+
+    /** Runs the work on a thread of its own. */
+    public static CompletableFuture<Void> start(String name, Runnable work) {
+        return CompletableFuture.runAsync(work, task -> new Thread(task, name).start());
     }
 
     /** Repeats a step of an operator's procedure until it succeeds. Faults that overlap it end much sooner. */
