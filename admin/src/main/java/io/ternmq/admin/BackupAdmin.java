@@ -130,7 +130,7 @@ public interface BackupAdmin {
      *
      * @param predecessor the id of the site that it has replaced; empty for none
      * @param abandonedHistory the history that the last unplanned promotion has left; empty for none
-     * @param branchTimesMs by shard, the log time of the last entry that this site has of that history
+     * @param branchTimesMs by shard, the log time until which this site has every message of that history
      */
     record Site(String id, String predecessor, String abandonedHistory, List<Long> branchTimesMs) {}
 

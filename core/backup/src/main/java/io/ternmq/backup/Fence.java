@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 record Fence(String site, String history, String successor, String successorHistory) {
     private static final String PREFIX = "fence-";
     private static final int BYTES_MAX = 1_024;
-    private static final Pattern WORDS = Pattern.compile("([\\w-]+) ([\\w-]+) ([\\w-]+) ([\\w-]+)");
+    private static final String HISTORY = "([0-9a-f]{16}-\\d{1,9}(?:-[0-9a-f]{1,8})?)";
+    private static final Pattern WORDS = Pattern.compile("(\\w+) " + HISTORY + " ([0-9a-f]{32}) " + HISTORY);
 
     String text() {
         return String.join(" ", site, history, successor, successorHistory);

@@ -2,11 +2,27 @@ package io.ternmq.backup;
 
 import java.io.IOException;
 
-/** The entries that continue a copy of the logs are gone or differ, so the copy must begin again from a backup. */
+/** The next entries are gone, or belong to another log. Only a new backup can continue the copy. */
 final class GapException extends IOException {
     private static final long serialVersionUID = 1;
 
+    private final boolean isDivergence;
+
     GapException(String message) {
+        this(message, false);
+    }
+
+    private GapException(String message, boolean isDivergence) {
         super(message);
+        this.isDivergence = isDivergence;
+    }
+
+    /** The copy may have entries that its source lacks, as after a rollback of the source's disk. */
+    static GapException divergence(String message) {
+        return new GapException(message, true);
+    }
+
+    boolean isDivergence() {
+        return isDivergence;
     }
 }

@@ -106,7 +106,7 @@ final class LogPins implements AutoCloseable {
                 DataFormat.of(source.featureLevel()),
                 Objects.requireNonNullElse(Authentication.keyFingerprintInUse(catalog), ""),
                 catalog.table().getOrDefault(BackupHistory.RESTORE_ID, ""),
-                shard.node().router().count() > 1 && coordinatesTransactions());
+                coordinatesTransactions());
     }
 
     /** Reads entries with a pin that lasts only for the call. */

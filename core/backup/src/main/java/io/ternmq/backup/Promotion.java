@@ -61,12 +61,27 @@ public final class Promotion {
         while (fencedBy() != null && standby.elapsedMs(beginNs) < SILENCE_MS && !standby.isVerifiedSince(beginNs)) {
             standby.pause(POLL_MS);
         }
+        if (mode == Mode.PLANNED) {
+            requireFollowing(beginNs);
+        }
         Fence claim = claim();
-        boolean isFenced = !claim.site().equals(NO_SITE) && deliver(claim);
+        boolean isFenced = fencedBy() != null || (!claim.site().equals(NO_SITE) && deliver(claim));
         if (isFenced) {
             awaitLastRound(claim);
         }
         return finish(claim, isFenced);
+    }
+
+    /** A fence is final, so a healthy site must not get one from a standby that could not take over. */
+    private void requireFollowing(long beginNs) throws IOException {
+        while (fencedBy() == null && !standby.isVerifiedSince(beginNs)) {
+            String problem = standby.gap() + standby.failure();
+            if (standby.elapsedMs(beginNs) > (problem.isEmpty() ? PATIENCE_MS : SILENCE_MS)) {
+                throw new IOException("not promoted, and nothing has changed: the standby is behind"
+                        + (problem.isEmpty() ? "" : " (" + problem + ")"));
+            }
+            standby.pause(POLL_MS);
+        }
     }
 
     private StandbyCopy copy() throws IOException {
@@ -92,6 +107,9 @@ public final class Promotion {
                         site == null
                                 ? "the first site writes no continuous backup, and cannot be fenced"
                                 : standby.gap());
+            }
+            if (standby.missingKey() != null) {
+                requireForce("the users' secrets need the first site's access.key; copy it into the data directory");
             }
             Fence claim = change.directory().claim(site == null ? NO_SITE : site.id(), copy.history());
             requireOwn(claim, copy.fencedBy());
@@ -142,7 +160,7 @@ public final class Promotion {
                 throw new IOException(
                         "not promoted: the first site has not sent its last round. The fence stays, so that site stops"
                                 + " once it reads it. Repeat the command, or leave out --planned to accept a loss");
-            } else if (feed.isDirect() || standby.isVerifiedSince(silentNs)) {
+            } else if (standby.isVerifiedSince(silentNs)) {
                 return;
             } else if (quietMs > silenceMs + PATIENCE_MS || !standby.gap().isEmpty()) {
                 requireForce("the first site is fenced, but its last rounds cannot be read (" + standby.gap()

@@ -544,7 +544,7 @@ public final class Restore {
         }
     }
 
-    private static int namedShardCount(Catalog metadata) {
+    static int namedShardCount(Catalog metadata) {
         AddedShard added = metadata.table().get(Catalog.ADDED_SHARD);
         return Math.max(metadata.shardCount(), added == null ? 0 : added.number() + 1);
     }

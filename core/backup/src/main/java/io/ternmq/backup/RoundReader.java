@@ -77,7 +77,7 @@ final class RoundReader {
         ShardEnd cut = wanted.cuts.get(number);
         long end = wanted.ends.get(number);
         if (cut.logId() != from.logId() || end < from.position()) {
-            throw gap(number, from.position(), "is another one, or ends earlier");
+            throw GapException.divergence(logAt(number, from.position()) + " is another one, or ends earlier");
         }
         var bytes = new ByteArrayOutputStream();
         long checksum = from.checksum();
@@ -85,7 +85,7 @@ final class RoundReader {
             Entries entries = readEntries(wanted.shards.get(number), number, at, end);
             int previous = ByteBuffer.wrap(entries.bytes()).getInt(EntryLayout.PREVIOUS_CHECKSUM);
             if (checksum != BackupAdmin.NO_ENTRY && previous != (int) checksum) {
-                throw gap(number, at, "has other entries");
+                throw GapException.divergence(logAt(number, at) + " has other entries");
             }
             checksum = entries.lastChecksum();
             bytes.writeBytes(entries.bytes());
@@ -119,7 +119,7 @@ final class RoundReader {
             entries = shard.readEntries(position, (int) Math.min(BackupAdmin.READ_BYTES_MAX, end - position));
         } catch (AdminException rejection) {
             if (rejection.code().equals(LogPins.SEGMENT_FREED)) {
-                throw gap(number, position, "is deleted");
+                throw new GapException(logAt(number, position) + " is deleted");
             }
             throw rejection;
         }
@@ -127,12 +127,12 @@ final class RoundReader {
             throw new IOException("the log at position " + position + " was corrupted on its way from the server");
         }
         if (entries.corrupt() || entries.bytes().length < EntryLayout.HEADER_BYTES) {
-            throw gap(number, position, "is corrupt, or has other entries");
+            throw GapException.divergence(logAt(number, position) + " is corrupt, or has other entries");
         }
         return entries;
     }
 
-    private static GapException gap(int shard, long position, String problem) {
-        return new GapException("the log of shard " + shard + " at position " + position + " " + problem);
+    private static String logAt(int shard, long position) {
+        return "the log of shard " + shard + " at position " + position;
     }
 }

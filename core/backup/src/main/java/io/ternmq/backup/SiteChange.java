@@ -21,6 +21,8 @@ import org.slf4j.LoggerFactory;
 /** The steps by which a directory changes between a site and a standby. Each may be repeated after a crash. */
 record SiteChange(StandbyDirectory directory, Restore.LogOpener opener) {
     private static final long ASK_MS_MAX = 5_000;
+    /** A transaction's start has the time of its coordinator, and its messages that of their shard. */
+    private static final long CLOCK_SKEW_MS_MAX = 10_000;
     /** Fences diverged logs whose site has never learnt its successor. */
     private static final String UNKNOWN_SUCCESSOR = "unknown";
 
@@ -29,12 +31,15 @@ record SiteChange(StandbyDirectory directory, Restore.LogOpener opener) {
     /**
      * Makes the directory a standby's, and finishes an interrupted change.
      *
+     * @param ofSite keeps the segments that a site's backups need
      * @return false if it holds a promoted site, which must be served
      */
-    boolean prepare(Feed feed) throws IOException {
+    boolean prepare(Feed feed, Restore.LogOpener ofSite) throws IOException {
         if (!directory.exists()) {
             DataFormat.check(directory.data());
-            if (Files.exists(Restore.logDirectory(directory.data(), 0)) && !isReplaced(feed)) {
+            if (!Files.exists(Restore.logDirectory(directory.data(), 0))) {
+                requireAllShards(0, 1);
+            } else if (!isReplaced(feed, ofSite)) {
                 return false;
             }
             directory.create();
@@ -48,11 +53,22 @@ record SiteChange(StandbyDirectory directory, Restore.LogOpener opener) {
         return directory.exists();
     }
 
-    private boolean isReplaced(Feed feed) throws IOException {
+    /** A node's Raft logs are deleted, and the tail of a missing shard would go unnoticed. */
+    private void requireAllShards(int count, int expected) throws IOException {
+        if (count < expected && DataFormat.belongsToCluster(directory.data())) {
+            throw new IOException(directory.data() + " belongs to a node of a cluster that lacks shard " + count
+                    + " (expected with --standby: a node that has every shard, or an empty directory)");
+        }
+    }
+
+    private boolean isReplaced(Feed feed, Restore.LogOpener ofSite) throws IOException {
         Path data = directory.data();
         Site site;
-        try (StandbyCopy own = StandbyCopy.open(data, opener)) {
+        try (StandbyCopy own = StandbyCopy.open(data, ofSite)) {
             if (own.fencedBy() != null) {
+                requireAllShards(
+                        own.logs().size(),
+                        Restore.namedShardCount(own.logs().get(0).catalog()));
                 return true;
             }
             site = own.site();
@@ -82,7 +98,7 @@ record SiteChange(StandbyDirectory directory, Restore.LogOpener opener) {
         if (directory.hasCopy()) {
             try (StandbyCopy own = StandbyCopy.open(directory.copy(), opener)) {
                 if (own.fencedBy() == null) { // a planned switch would have fenced it
-                    keepDiverged(own);
+                    keepDiverged(own, true);
                 }
             }
         }
@@ -90,7 +106,7 @@ record SiteChange(StandbyDirectory directory, Restore.LogOpener opener) {
     }
 
     /** Closes the current copy, and keeps it for {@code tern standby tail}, read-only and without open transactions. */
-    void keepDiverged(StandbyCopy copy) throws IOException {
+    void keepDiverged(StandbyCopy copy, boolean leavesHistory) throws IOException {
         String history = copy.history().name();
         try (copy) {
             copy.completeTransactions();
@@ -103,9 +119,9 @@ record SiteChange(StandbyDirectory directory, Restore.LogOpener opener) {
             }
         }
         LOG.warn(
-                "The other site does not continue this log, which is kept in {}. 'tern standby tail' lists the messages"
-                        + " that only it has",
-                directory.keepDiverged(history));
+                "The other site does not continue this log, which is kept in {}{}",
+                directory.keepDiverged(history, leavesHistory),
+                leavesHistory ? ". 'tern standby tail' lists the messages that only it has" : "");
     }
 
     /** Closes the copy, and turns it into the site that the directory's claim names. */
@@ -115,8 +131,7 @@ record SiteChange(StandbyDirectory directory, Restore.LogOpener opener) {
         try (copy) {
             List<ShardLog> logs = copy.logs();
             Site before = Objects.requireNonNullElse(copy.site(), new Site("", "", "", List.of()));
-            List<Long> timesMs =
-                    logs.stream().map(opened -> opened.log().lastTimeMs()).toList();
+            List<Long> timesMs = logs.stream().map(SiteChange::branchTimeMs).toList();
             Site site = isPlanned
                     ? new Site(claim.successor(), claim.site(), before.abandonedHistory(), before.branchTimesMs())
                     : new Site(claim.successor(), claim.site(), claim.history(), timesMs);
@@ -138,6 +153,13 @@ record SiteChange(StandbyDirectory directory, Restore.LogOpener opener) {
         }
         directory.enter(Phase.MOVING);
         directory.release();
+    }
+
+    /** The promotion aborts the open transactions, but the first site may have committed them. */
+    private static long branchTimeMs(ShardLog opened) {
+        return opened.openTransactions().stream()
+                .mapToLong(open -> open.transaction().startMs() - CLOCK_SKEW_MS_MAX)
+                .reduce(opened.log().lastTimeMs(), Math::min);
     }
 
     /** Ending the metadata shard's transactions erases the decisions that the others need if the step is repeated. */

@@ -7,7 +7,6 @@ import io.ternmq.admin.ServerAdmin;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +36,7 @@ final class SiteFeed extends Feed {
     private String destination = "";
     private boolean isSettled;
     private boolean hasReachedEnd;
+    private volatile boolean isOtherSite;
 
     private record Confirmation(long position, long timeMs) {}
 
@@ -163,7 +163,13 @@ final class SiteFeed extends Feed {
     @Override
     String fence(Fence fence) {
         try (Connection site = address.open()) {
+            if (isOtherSite) { // whose audit log would otherwise grow with every retry
+                SiteState.requireId(site.admin().backups().site(), fence.site());
+            }
             return fence.apply(site.admin());
+        } catch (AdminException rejection) {
+            isOtherSite = rejection.code().equals(SiteState.OTHER_SITE);
+            throw rejection;
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.agrona.concurrent.EpochClock;
@@ -37,6 +38,7 @@ public final class Standby implements AutoCloseable {
     private static final long RETRY_MS = 1_000;
     private static final long SEED_PAUSE_MS_MAX = 300_000;
     private static final long STOP_MS_MAX = 2_000;
+    private static final String FENCED = "the first site is fenced, and no promoted site has continued its log yet";
     private static final Logger LOG = LoggerFactory.getLogger(Standby.class);
 
     private final StandbyDirectory directory;
@@ -53,6 +55,7 @@ public final class Standby implements AutoCloseable {
     private volatile boolean isSeeding;
     private volatile boolean isCheckRequested = true;
     private volatile boolean lacksKey;
+    private volatile boolean isSourceFenced;
     private volatile long dataTimeMs;
     private volatile String failure = "";
     /** Why the copy cannot be continued; empty if it can. */
@@ -68,6 +71,8 @@ public final class Standby implements AutoCloseable {
     private long seedMs;
     private String history = "";
     private String lastSeed = "";
+    private String keyFingerprint = "";
+    private boolean hasDiverged;
 
     /** The file {@code access.key}. */
     public interface Key {
@@ -109,14 +114,15 @@ public final class Standby implements AutoCloseable {
             throws IOException {
         BufferAccess.open();
         LogSettings given = shards.log();
+        LogSettings ofSite = given.withSizes(given.segmentBytes(), 0, given.entryBytes());
         // The first site's records free the segments, and its backups must not hold them here.
-        LogSettings log = given.withSizes(given.segmentBytes(), 0, given.entryBytes())
-                .withSpace(new LogSettings.RetentionPolicy(Long.MAX_VALUE, Long.MAX_VALUE), given.reserveBytes());
-        Restore.LogOpener opener = (path, logId) -> ShardLog.open(
+        LogSettings ofCopy =
+                ofSite.withSpace(new LogSettings.RetentionPolicy(Long.MAX_VALUE, Long.MAX_VALUE), given.reserveBytes());
+        Function<LogSettings, Restore.LogOpener> opener = log -> (path, logId) -> ShardLog.open(
                 shards.withLog(log.withNewLogId(logId)), DiskDirectory.open(path), clock, ShardListener.NO_OP);
         Path unused = OwnerOnly.createDirectories(StandbyDirectory.work(data));
-        var change = new SiteChange(new StandbyDirectory(data), opener);
-        if (!change.prepare(feed)) {
+        var change = new SiteChange(new StandbyDirectory(data), opener.apply(ofCopy));
+        if (!change.prepare(feed, opener.apply(ofSite))) {
             return null;
         }
         var standby = new Standby(change, feed, key, clock, nanoClock);
@@ -139,6 +145,7 @@ public final class Standby implements AutoCloseable {
             copy = StandbyCopy.open(directory.copy(), change.opener());
         }
         dataTimeMs = copy == null ? 0 : copy.timeMs();
+        isSourceFenced = copy != null && copy.fencedBy() != null;
         return copy;
     }
 
@@ -195,6 +202,7 @@ public final class Standby implements AutoCloseable {
             return follow(ends, isThorough, beginNs);
         } catch (GapException e) {
             gap = String.valueOf(e.getMessage());
+            hasDiverged |= e.isDivergence();
             feed.reset();
             seed(!history.equals(own));
             return 0;
@@ -205,6 +213,8 @@ public final class Standby implements AutoCloseable {
         Round round = feed.next(history, ends, isThorough);
         apply(round);
         if (round != null) {
+            isCheckRequested |= !round.keyFingerprint().equals(keyFingerprint);
+            keyFingerprint = round.keyFingerprint();
             progressNs = round.isEmpty() ? progressNs : nanoClock.nanoTime();
             return 0;
         }
@@ -222,7 +232,7 @@ public final class Standby implements AutoCloseable {
                 current.add(round);
             }
             current.maintain(clock.time());
-            dataTimeMs = current.timeMs();
+            StandbyCopy unused = copy(); // updates the status
         } catch (GapException gapOnly) {
             throw gapOnly;
         } catch (IOException | RuntimeException e) {
@@ -233,17 +243,19 @@ public final class Standby implements AutoCloseable {
     }
 
     private void checkKey() throws IOException {
-        String fingerprint;
-        synchronized (this) {
-            StandbyCopy current = copy();
-            fingerprint = current == null ? null : current.keyFingerprint();
+        String missing = missingKey();
+        if (missing != null && key.load(new byte[0]).length == 0) {
+            byte[] unused = key.load(feed.accessKey(missing));
         }
-        byte[] own = key.load(new byte[0]);
-        if (fingerprint != null && own.length == 0) {
-            own = key.load(feed.accessKey(fingerprint));
-        }
-        lacksKey = fingerprint != null
-                && (own.length == 0 || !Authentication.keyFingerprint(own).equals(fingerprint));
+        lacksKey = missing != null && missingKey() != null;
+    }
+
+    /** Returns the fingerprint of the key that the users' secrets need, unless the file has that key. */
+    synchronized @Nullable String missingKey() throws IOException {
+        StandbyCopy current = copy();
+        String needed = current == null ? null : current.keyFingerprint();
+        byte[] own = needed == null ? new byte[0] : key.load(new byte[0]);
+        return own.length > 0 && Authentication.keyFingerprint(own).equals(needed) ? null : needed;
     }
 
     /** Writes a new copy beside the current one, which can still be promoted meanwhile. */
@@ -253,12 +265,13 @@ public final class Standby implements AutoCloseable {
             StandbyCopy current = copy();
             if (current != null && isOtherHistory && current.fencedBy() != null) {
                 copy = null;
-                change.keepDiverged(current);
+                change.keepDiverged(current, true);
             } else if (current != null && !isOtherHistory) {
                 afterMs = current.timeMs();
             }
             if (isOtherHistory && directory.hasDiverged(history)) {
-                throw new IOException("waiting for the first backup of the site that has replaced this one");
+                throw new IOException("waiting for the first backup of the site that has replaced this one. To follow "
+                        + history + " again instead, move the directory diverged-" + history + " away");
             }
         }
         Path next = directory.newCopy();
@@ -299,8 +312,8 @@ public final class Standby implements AutoCloseable {
         synchronized (this) {
             StandbyCopy current = copy();
             copy = null;
-            if (current != null && (isOtherHistory || current.fencedBy() != null)) {
-                change.keepDiverged(current);
+            if (current != null && (isOtherHistory || hasDiverged)) {
+                change.keepDiverged(current, isOtherHistory);
             } else if (current != null) {
                 current.close();
             }
@@ -308,6 +321,7 @@ public final class Standby implements AutoCloseable {
             directory.switchTo(next);
         }
         gap = "";
+        hasDiverged = false;
         isCheckRequested = true;
         Restore.deleteTree(old);
     }
@@ -320,7 +334,7 @@ public final class Standby implements AutoCloseable {
     public Status status() {
         long lagMs = elapsedMs(caughtUpNs);
         List<HealthProblem> problems = new ArrayList<>();
-        String reason = Stream.of(gap, failure).filter(text -> !text.isEmpty()).collect(Collectors.joining("; "));
+        String reason = Stream.of(gap, failure, isSourceFenced ? FENCED : "").filter(text -> !text.isEmpty()).collect(Collectors.joining("; "));
         if (!reason.isEmpty() || lagMs > CHECK_MS) {
             problems.add(ProblemKind.STANDBY_BEHIND.at(
                     "", "the standby is behind: " + (reason.isEmpty() ? "it is still copying" : reason)));

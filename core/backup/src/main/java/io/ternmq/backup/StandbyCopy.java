@@ -3,6 +3,7 @@ package io.ternmq.backup;
 import io.ternmq.admin.BackupAdmin.Site;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.log.CommitLog;
+import io.ternmq.log.entry.EntryLayout;
 import io.ternmq.log.entry.EntryView;
 import io.ternmq.log.fault.DivergentEntryException;
 import io.ternmq.log.recovery.LogAssembler;
@@ -208,6 +209,12 @@ final class StandbyCopy implements AutoCloseable {
         CommitLog log = logs.get(shard).log();
         long end = Math.min(limit, part.end());
         try {
+            // The loop skips the entries that the log seems to have already.
+            if (part.begin() < log.endPosition()
+                    && part.entries().length >= EntryLayout.HEADER_BYTES
+                    && ByteBuffer.wrap(part.entries()).getLong(EntryLayout.TIME) > log.lastTimeMs()) {
+                throw new DivergentEntryException("a later entry has the position " + part.begin());
+            }
             for (long windowBytes = APPEND_BYTES; log.endPosition() < end; ) {
                 long at = log.endPosition();
                 if (at < part.begin() || (windowBytes > APPEND_BYTES && windowBytes >= 2 * (end - at))) {
@@ -222,7 +229,7 @@ final class StandbyCopy implements AutoCloseable {
                 int unused = log.workOnCheckpoint(log.lastTimeMs());
             }
         } catch (DivergentEntryException e) {
-            throw new GapException("shard " + shard + " of the first site has another log: " + e.getMessage());
+            throw GapException.divergence("shard " + shard + " of the first site has another log: " + e.getMessage());
         }
         logs.get(shard).publish();
     }

@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  * <pre>
  *   standby.properties     the state; no server or embedded queue opens the directory while it exists
  *   standby/copy-ID/       the logs, laid out like a data directory; a second one during a seed
- *   diverged-HISTORY/      logs that the other site does not continue; only an operator deletes them
+ *   diverged-HISTORY/      the logs of a history that a failover has left; only an operator deletes them
+ *   diverged-HISTORY.ID/   the same for a copy that was ahead of its source within one history
  *   promoted               exists from a promotion until the site becomes a standby again
  *   fence-pending          a fence that has not reached the first site or its store yet
  * </pre>
@@ -169,6 +170,7 @@ public final class StandbyDirectory {
     /** Takes over a replaced site's logs. A cluster's own files go, because the fenced logs have everything. */
     void adoptLogs() throws IOException {
         Files.deleteIfExists(data.resolve(PROMOTED));
+        Files.deleteIfExists(data.resolve(PENDING_FENCE));
         Restore.deleteTree(data.resolve(CLUSTER));
         moveLogs(data, OwnerOnly.createDirectories(copy()));
         for (int number = 1; Files.exists(Restore.shardDirectory(copy(), number)); number++) {
@@ -181,8 +183,9 @@ public final class StandbyDirectory {
     }
 
     /** Moves the closed copy out of the standby's reach, and returns its new place. */
-    Path keepDiverged(String history) throws IOException {
-        Path kept = data.resolve(DIVERGED + history + (hasDiverged(history) ? "." + copy().getFileName() : ""));
+    Path keepDiverged(String history, boolean leavesHistory) throws IOException {
+        Path kept = data.resolve(
+                DIVERGED + history + (leavesHistory && !hasDiverged(history) ? "" : "." + SiteState.newId()));
         move(copy(), kept);
         return kept;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.admin.BackupAdmin;
+import io.ternmq.log.DataFormat;
 import io.ternmq.log.LogSettings;
 import io.ternmq.node.admin.local.StandbyLevel;
 import io.ternmq.protocol.state.StateTable;
@@ -16,16 +17,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ContinuousBackupTest {
     private final AtomicLong clock = new AtomicLong(1_700_000_000_000L);
@@ -196,5 +201,123 @@ class ContinuousBackupTest {
         long laterMs = clock.get() + TimeUnit.DAYS.toMillis(5);
         StandbyLevel.requireSupport(table, 7, laterMs);
         assertThat(StandbyReports.lowestLevel(store, laterMs)).isZero();
+    }
+
+    private Fence awaitFence() {
+        String site = node.admin.backups().site().id();
+        return await().atMost(Duration.ofMinutes(1)).until(() -> Fence.read(store, site), Objects::nonNull);
+    }
+
+    private static void awaitProblem(Standby standby, String text) {
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> standby.status().problems().toString().contains(text));
+    }
+
+    @Test
+    void aFencedSiteThatRestartsWritesNoRoundBetweenThoseOfItsSuccessor() throws Exception {
+        try (Standby standby = standby("second")) {
+            awaitTime(standby, put("a"));
+            var promotion = new FutureTask<>(() -> standby.promote(Promotion.Mode.PLANNED));
+            new Thread(promotion).start();
+            awaitFence().apply(node.admin);
+            writer.write(node.admin);
+            assertThat(promotion.get().isPlanned()).isTrue();
+        }
+        try (var successor = new BackedUpNode(folder.resolve("second"), clock, Long.MAX_VALUE)) {
+            successor.put("b");
+            assertThat(new RoundWriter(store, rounds.history()).write(successor.admin))
+                    .isTrue();
+        }
+        List<Long> numbers = rounds.numbers();
+
+        assertThatThrownBy(() -> new RoundWriter(store, rounds.history()).write(node.admin))
+                .isInstanceOf(GapException.class);
+        assertThat(rounds.numbers()).isEqualTo(numbers);
+    }
+
+    @Test
+    void aPlannedSwitchFencesNothingIfTheStandbyCannotFollow() throws IOException {
+        try (Standby standby = standby("second")) {
+            awaitTime(standby, put("a"));
+            var newer = new Round(true, DataFormat.CURRENT + 1, "", rounds.read(0).parts());
+            store.create(rounds.name(1), newer.encode());
+            awaitProblem(standby, "feature level");
+
+            assertThatThrownBy(() -> standby.promote(Promotion.Mode.PLANNED)).hasMessageContaining("nothing has changed");
+            assertThat(Fence.all(store)).isEmpty();
+        }
+    }
+
+    @Test
+    void aStandbyOfAFencedSiteDoesNotClaimToFollow() throws IOException {
+        try (Standby standby = standby("second")) {
+            awaitTime(standby, put("a"));
+            node.admin.backups().fence(node.admin.backups().site().id(), SiteState.newId());
+            writer.write(node.admin);
+
+            awaitProblem(standby, "the first site is fenced");
+            assertThat(standby.status().state()).isEqualTo("catching-up");
+        }
+    }
+
+    @Test
+    void aStandbyKeepsTheLogThatARollbackOfTheFirstSiteHasLost() throws IOException {
+        Path snapshot = folder.resolve("snapshot");
+        node.close();
+        try (Stream<Path> files = Files.walk(folder.resolve("first"))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, snapshot.resolve(folder.resolve("first").relativize(file)));
+            }
+        }
+        node = new BackedUpNode(folder.resolve("first"), clock, Long.MAX_VALUE);
+        node.put("lost", 20);
+        try (Standby standby = standby("second")) {
+            awaitTime(standby, put("last"));
+            node.close();
+            node = new BackedUpNode(snapshot, clock, Long.MAX_VALUE);
+            assertThatThrownBy(() -> put("a")).isInstanceOf(GapException.class);
+            node.backUp(store, 0);
+            awaitTime(standby, put("b"));
+        }
+
+        List<Path> kept = StandbyDirectory.list(folder.resolve("second"), "diverged-.*");
+        assertThat(kept).hasSize(1);
+        assertThat(keysIn(kept.get(0))).contains("last");
+    }
+
+    @Test
+    void aNodeWithoutEveryShardKeepsItsRaftLogs() throws IOException {
+        Path raft = Files.createFile(
+                Files.createDirectories(folder.resolve("member/cluster")).resolve("node"));
+
+        assertThatThrownBy(() -> standby("member")).hasMessageContaining("lacks shard 0");
+        assertThat(raft).exists();
+    }
+
+    /** The arguments are the steps that a crash has let the old site take. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void anOldSiteKeepsItsTailWhereverItsReturnIsInterrupted(int steps) throws IOException {
+        put("a");
+        node.put("tail");
+        Path data = folder.resolve("first");
+        new Fence(node.admin.backups().site().id(), rounds.history(), SiteState.newId(), rounds.history()).write(store);
+        node.close();
+        node = new BackedUpNode(folder.resolve("unused"), clock, Long.MAX_VALUE);
+        Files.createFile(PendingFence.file(data));
+        Files.createDirectories(StandbyDirectory.work(data));
+        var directory = new StandbyDirectory(data);
+        List<Restore.Step> all =
+                List.of(directory::create, directory::adoptLogs, () -> directory.keepDiverged(rounds.history(), true));
+        for (Restore.Step step : all.subList(0, steps)) {
+            step.run();
+        }
+
+        try (Standby standby = standby("first")) {
+            awaitProblem(standby, "waiting for the first backup");
+        }
+        assertThat(keysIn(StandbyDirectory.diverged(data, rounds.history()).get(0)))
+                .containsExactlyInAnyOrder("a", "tail");
+        assertThat(PendingFence.file(data)).doesNotExist();
     }
 }

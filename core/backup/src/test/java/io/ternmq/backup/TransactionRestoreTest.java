@@ -13,6 +13,7 @@ import io.ternmq.protocol.send.ProducerTransaction;
 import io.ternmq.protocol.send.TransactionalId;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.dedup.ProducerBatchRule;
@@ -142,6 +143,47 @@ class TransactionRestoreTest {
         backUp(pin -> run(counts[pin]));
 
         assertThat(committed(restore(Restore.EVERYTHING))).containsExactly(expected, expected, expected);
+    }
+
+    /** As above, for the ends of a round. The standby restarts before its promotion. */
+    @ParameterizedTest
+    @CsvSource({"0,0,3,2", "1,2,6,2", "0,1,7,6", "2,9,10,6", "2,2,2,0"})
+    void aPromotedStandbyHasWhatShardZeroHadDecided(int atShard2, int atShard1, int atShard0, int expected)
+            throws IOException {
+        open(Long.MAX_VALUE, 0, 0, 0);
+        shards.get(0).admin.backups().follow(store.location(), 0);
+        backUp(pin -> {});
+        planSteps();
+        var counts = new ArrayDeque<>(
+                List.of(atShard2, atShard1 - atShard2, atShard0 - atShard1, steps.size() - atShard0, 0));
+        var server = shards.get(0)
+                .observed(call -> run(call.operation().name().equals("backups.end") ? counts.remove() : 0), shards);
+        assertThat(new RoundWriter(store, server.backups().status().history()).write(server))
+                .isTrue();
+        assertThat(committed(restore(Restore.EVERYTHING))).containsOnly(expected);
+
+        Path data = folder.resolve("standby");
+        try (Standby standby = standby(data)) {
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> standby.status().state().equals("following"));
+        }
+        store.delete(store.list(StoredRounds.PREFIX).keySet());
+        try (Standby standby = standby(data)) {
+            assertThat(standby.promote(Promotion.Mode.FORCED).isPlanned()).isFalse();
+        }
+
+        assertThat(committed(data)).containsOnly(expected);
+    }
+
+    private Standby standby(Path data) throws IOException {
+        LogSettings log = LogSettings.defaults().withSizes(8 * 1024, 0, 4_096).withScrub(0);
+        return Standby.start(
+                data,
+                Feed.ofStore(store.location(), "", clocks.get(0)::get),
+                ShardSettings.of(log, ShardSettings.Flush.SYNC),
+                offered -> offered,
+                clocks.get(0)::get,
+                () -> System.nanoTime() * 10);
     }
 
     @ParameterizedTest
@@ -319,6 +361,10 @@ class TransactionRestoreTest {
     private List<Integer> committed(Restore restore) throws IOException {
         Path data = folder.resolve("restored" + restoreCount++);
         assertThat(restore.into(data, options())).isEmpty();
+        return committed(data);
+    }
+
+    private List<Integer> committed(Path data) throws IOException {
         List<Integer> counts = new ArrayList<>();
         for (int number = 0; number < shards.size(); number++) {
             try (var node =

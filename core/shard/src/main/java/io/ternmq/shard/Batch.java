@@ -475,6 +475,7 @@ final class Batch implements Decision, StagedChanges.Target {
 
     @Override
     public void appendMarker(int queueNo) {
+        requireUnfenced();
         log.appendMarker(queueNo);
         bytes += Marker.BYTES;
     }
@@ -530,6 +531,7 @@ final class Batch implements Decision, StagedChanges.Target {
 
     @Override
     public void move(EncodedMessage message, int queueNo) {
+        requireUnfenced();
         long position = log.appendMoved(
                 message.buffer(), message.index(), message.length(), queueNo, message.tagHash(), message.keyHashes());
         message.appended(message.queueOffset(), position);
@@ -538,18 +540,21 @@ final class Batch implements Decision, StagedChanges.Target {
 
     @Override
     public void moveBatch(MessageRecord batch, BatchSummary summary, int queueNo) {
+        requireUnfenced();
         long unused = log.appendMovedBatch(batch, queueNo, summary, FormerPosition.aliases(batch));
         bytes += batch.length();
     }
 
     @Override
     public void moveMarker(MovedMarker marker) {
+        requireUnfenced();
         log.appendMovedMarker(marker);
         bytes += MovedMarker.BYTES;
     }
 
     @Override
     public void remove(Removal removal) {
+        requireUnfenced();
         bytes += log.appendRemoval(removal);
     }
 

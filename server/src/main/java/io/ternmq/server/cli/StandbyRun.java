@@ -150,7 +150,7 @@ final class StandbyRun implements AutoCloseable {
                     done.history());
             LOG.info("Promoted: {}", result);
             promotion = request;
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             if (standby.isClosed()) {
                 throw e;
             }
