@@ -45,7 +45,8 @@ final class ServiceRegistration {
             Map<String, String> metadata = new LinkedHashMap<>(staticMetadata);
             metadata.put(ServiceInstance.ROLE, led.isEmpty() ? "follower" : ServiceInstance.LEADER);
             metadata.put("leads-shards", led.stream().map(String::valueOf).collect(Collectors.joining(",")));
-            return new ServiceInstance(cluster.own().host(), cluster.own().port(), server.isReady(), metadata);
+            boolean isReady = server.isReady() && !server.node().router().isFenced();
+            return new ServiceInstance(cluster.own().host(), cluster.own().port(), isReady, metadata);
         });
     }
 

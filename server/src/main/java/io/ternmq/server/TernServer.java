@@ -209,7 +209,7 @@ public final class TernServer implements AutoCloseable {
 
     /** Returns whether requests are accepted, like {@code /health/ready}. False after a disk failure, for example. */
     public boolean isReady() {
-        return shards.stream().allMatch(ShardServer::isReady);
+        return !node().router().isFenced() && shards.stream().allMatch(ShardServer::isReady);
     }
 
     public RecoveryReport recoveryReport() {

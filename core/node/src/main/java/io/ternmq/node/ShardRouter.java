@@ -1,6 +1,7 @@
 package io.ternmq.node;
 
 import io.ternmq.protocol.partition.PartitionMap;
+import io.ternmq.shard.SiteFence;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
@@ -80,5 +81,10 @@ public final class ShardRouter {
             }
         }
         return null;
+    }
+
+    /** Returns whether a standby has replaced this site, so that load balancers and registries must avoid it. */
+    public boolean isFenced() {
+        return metadata().catalog().table().contains(SiteFence.KEY);
     }
 }

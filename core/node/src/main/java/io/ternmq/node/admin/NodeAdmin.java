@@ -134,7 +134,7 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
 
     @Override
     public boolean isReady() {
-        return node.router().shards().stream().anyMatch(handle -> {
+        return !node.router().isFenced() && node.router().shards().stream().anyMatch(handle -> {
             LocalShard local = handle.local();
             return local == null
                     ? handle.state() == ShardHandle.State.REMOTE

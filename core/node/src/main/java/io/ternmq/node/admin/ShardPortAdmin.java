@@ -54,9 +54,9 @@ public final class ShardPortAdmin {
             "audit");
 
     /** The empty name asks for the server's shards and capabilities. */
-    private static final Set<String> OPEN_OPERATIONS = Set.of("", "monitor.health");
+    private static final Set<String> OPEN_OPERATIONS = Set.of("", "monitor.health", "backups.site");
 
-    /** What {@code tern backup DEST} and a standby call, except for reading the key. */
+    /** What {@code tern backup DEST} calls, except for reading the key. A standby can fence, so it needs a login. */
     private static final Set<String> BACKUP_OPERATIONS = Set.of(
             "backups.status",
             "backups.pin",
@@ -66,12 +66,7 @@ public final class ShardPortAdmin {
             "backups.release",
             "backups.copied",
             "backups.report",
-            "backups.complete",
-            "backups.follow",
-            "backups.site",
-            "backups.end",
-            "backups.readEntries",
-            "backups.fence");
+            "backups.complete");
 
     private final NodeAdmin admin;
     private final AdminDispatcher dispatcher;

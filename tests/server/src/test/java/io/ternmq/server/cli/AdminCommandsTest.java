@@ -107,6 +107,8 @@ class AdminCommandsTest {
             var backups = connection.serverAdmin(PATIENCE).backups();
             assertThatThrownBy(() -> backups.wrappedAccessKey(new byte[1])).hasMessageContaining("not on this port");
             assertThatThrownBy(backups::start).hasMessageContaining("not on this port");
+            assertThatThrownBy(() -> backups.follow("standby", 0)).hasMessageContaining("not on this port");
+            assertThatThrownBy(() -> backups.fence("a", "b")).hasMessageContaining("not on this port");
         }
 
         // The same caller can become an administrator, so the setting gives it nothing new.

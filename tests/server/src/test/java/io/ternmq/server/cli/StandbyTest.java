@@ -64,7 +64,7 @@ class StandbyTest {
         return tern.bodies();
     }
 
-    private static void assertFenced(ServerFixture server) {
+    private static void assertFenced(ServerFixture server) throws IOException {
         var tern = new ServerCommands(server.address());
         DocumentedCluster.patiently()
                 .atMost(Duration.ofSeconds(30))
@@ -72,6 +72,9 @@ class StandbyTest {
         assertThat(tern.alone("pub", "orders", "--body", "rejected", "--timeout", "1", "--connect", server.address()))
                 .isOne();
         assertThat(tern.err()).contains("fenced");
+        assertThat(server.server().isReady()).isFalse();
+        assertThat(exchange(server.server().httpPorts().get(0), "GET /health/ready HTTP/1.0\r\n\r\n"))
+                .contains(" 503 ");
     }
 
     @Test
