@@ -39,6 +39,9 @@ public final class KafkaClient implements Client {
 
     public static final Duration SHARE_LEASE = Duration.ofSeconds(10);
 
+    /** A system property with this name becomes the setting, whose default is five minutes. */
+    public static final String REBOOTSTRAP_MS = "metadata.recovery.rebootstrap.trigger.ms";
+
     private static final int PORT = 10_906;
 
     /** The partitions of an extended topic, by their numbers for Kafka. */
@@ -75,6 +78,7 @@ public final class KafkaClient implements Client {
                 2_000,
                 "socket.connection.setup.timeout.max.ms",
                 2_000));
+        Optional.ofNullable(System.getProperty(REBOOTSTRAP_MS)).ifPresent(ms -> common.put(REBOOTSTRAP_MS, ms));
         login.ifPresent(who -> common.putAll(Map.of(
                 "security.protocol",
                 "SASL_PLAINTEXT",

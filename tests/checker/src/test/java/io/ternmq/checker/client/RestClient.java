@@ -104,8 +104,9 @@ public final class RestClient implements AdminClient {
                 .build();
     }
 
+    /** A list of messages names no broker if there is only one shard. */
     private static String partition(JsonNode message) {
-        return message.path("broker").asText() + "/" + message.path("partition").asInt();
+        return message.path("broker").asText("broker-a") + "/" + message.path("partition").asInt();
     }
 
     @Override

@@ -25,6 +25,7 @@ public final class History {
             Type.SEND,
             Type.PREPARE,
             Type.JOINED_SEND,
+            Type.TRANSACTIONAL_SEND,
             Type.CANCEL,
             Type.ACK,
             Type.OFFSET_COMMIT,

@@ -77,6 +77,7 @@ public record Operation(
     }
 
     Operation withUnknownOutcome(String reason) {
+        boolean isChosen = type == Type.OFFSET_COMMIT; // any other position is a result
         return new Operation(
                 actor,
                 type,
@@ -85,8 +86,8 @@ public record Operation(
                 id,
                 key,
                 value,
-                "",
-                -1,
+                isChosen ? partition : "",
+                isChosen ? offset : -1,
                 fields,
                 Outcome.UNKNOWN,
                 startMicros,

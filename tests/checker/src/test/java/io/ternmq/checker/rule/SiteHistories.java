@@ -93,6 +93,13 @@ final class SiteHistories {
                                         .pass(1))
                                 .read("a", "a")),
                 row(
+                        Rule.COMMITTED_OFFSETS,
+                        "a promotion invents an offset",
+                        s -> lost(s.at(Type.OFFSET_COMMIT, 1, OK), t -> t.at(Type.OFFSET_COMMIT, 2, OK))
+                                .at(Type.OFFSET_FETCH, 2, OK),
+                        s -> lost(s.at(Type.OFFSET_COMMIT, 1, OK), t -> t.at(Type.OFFSET_COMMIT, 2, OK))
+                                .at(Type.OFFSET_FETCH, 0, OK)),
+                row(
                         Rule.LEASES,
                         "a promotion forgets an earlier acknowledgement",
                         s -> lost(leased(s, OK), t -> t.of("a", Type.ACK, OK)).deliver("a", OK),

@@ -1,5 +1,6 @@
 package io.ternmq.checker.testbed;
 
+import io.ternmq.checker.client.KafkaClient;
 import io.ternmq.checker.client.Rest;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Outcome;
@@ -42,6 +43,7 @@ public final class Sites {
         entrances = IntStream.range(1, hosts.size())
                 .mapToObj(number -> testbed.add("entrance" + number, 100 + number))
                 .toList();
+        target.clients().forEach(client -> client.addJvmOption("-D" + KafkaClient.REBOOTSTRAP_MS + "=5000"));
     }
 
     /** Returns the addresses that clients know, as machines that run nothing. */
