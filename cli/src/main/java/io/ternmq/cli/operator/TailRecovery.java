@@ -1,5 +1,8 @@
 package io.ternmq.cli.operator;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import io.ternmq.protocol.file.AtomicFile;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.TernMQ;
 import io.ternmq.admin.NameEscaping;
@@ -28,6 +31,10 @@ public final class TailRecovery implements AutoCloseable {
     private final List<TernMQ> opened = new ArrayList<>();
     private final List<TopicAppend.Source> sources = new ArrayList<>();
     private final List<Long> branchTimesMs;
+    /** Lists the appended topics. The new site may delete their messages, which a repetition must not take for lost. */
+    private final Path progress;
+
+    private final Set<String> appended = new TreeSet<>();
     private final Consumer<String> notices;
     private final CopyEndpoint target;
 
@@ -36,8 +43,15 @@ public final class TailRecovery implements AutoCloseable {
     /**
      * @param shards for each shard of the replaced site, a directory that an embedded queue can open
      * @param branchTimesMs by shard, the time until which both sites have the same log
+     * @param history the name of the new site's history
      */
-    public TailRecovery(CommandContext context, ServerOptions server, List<Path> shards, List<Long> branchTimesMs) {
+    public TailRecovery(
+            CommandContext context, ServerOptions server, List<Path> shards, List<Long> branchTimesMs, String history)
+            throws IOException {
+        this.progress = shards.get(0).resolve("appended-to-" + NameEscaping.escape(history));
+        if (Files.exists(progress)) {
+            appended.addAll(Files.readAllLines(progress));
+        }
         this.branchTimesMs = branchTimesMs;
         this.notices = notice -> context.err().println("tern standby tail: " + notice);
         try {
@@ -61,6 +75,9 @@ public final class TailRecovery implements AutoCloseable {
     public Set<String> list(Consumer<LostMessage> visitor) {
         Set<String> topics = new TreeSet<>();
         for (String topic : TopicAppend.topics(sources)) {
+            if (appended.contains(topic)) {
+                continue;
+            }
             of(topic).list(message -> {
                 topics.add(topic);
                 visitor.accept(new LostMessage(
@@ -75,12 +92,14 @@ public final class TailRecovery implements AutoCloseable {
     }
 
     /** Appends to the topics that {@link #list} has returned. Returns whether the new site then lacks no message. */
-    public boolean append(Set<String> topics) {
+    public boolean append(Set<String> topics) throws IOException {
         boolean isComplete = true;
         for (String topic : topics) {
             try {
                 CopyCount count = of(topic).run();
                 isComplete &= count.source() == count.target();
+                appended.add(topic);
+                AtomicFile.replace(progress, String.join("\n", appended));
             } catch (InvalidRequestException rejection) { // the other topics need not wait for this one
                 notices.accept(String.valueOf(rejection.getMessage()));
                 isComplete = false;

@@ -52,7 +52,9 @@ final class StandbyTailCommand extends QueueCommand {
             throw new IOException(data + " has no directory diverged-" + site.abandonedHistory()
                     + ". Start the old site with" + " --standby, and wait until 'tern standby status' succeeds");
         }
-        try (var tail = new TailRecovery(context, server, shards, site.branchTimesMs())) {
+        String history = server.administer(
+                context, admin -> String.valueOf(admin.backups().status().history()));
+        try (var tail = new TailRecovery(context, server, shards, site.branchTimesMs(), history)) {
             Set<String> topics = tail.list(this::print);
             if (!appends || count == 0) {
                 context.err()
@@ -65,7 +67,7 @@ final class StandbyTailCommand extends QueueCommand {
                     .println(
                             isComplete
                                     ? "Messages appended: " + count
-                                    : "Some messages were not appended; repeat the command to list them");
+                                    : "The new site lacks some of the messages, for the reasons above");
             return isComplete ? ExitStatus.OK : ExitStatus.FAILED;
         }
     }

@@ -141,6 +141,12 @@ class StandbyTest {
                 assertThat(old.output()).contains("only the old site has: 0");
                 assertThat(bodies(second.server())).containsExactlyInAnyOrder("kept", "new", "newer", "lost");
                 assertThat(mq.cancel("orders", "job-1")).isEqualTo(JobResult.CANCELLED);
+
+                // Retention deletes appended messages in the same way, for example once they are consumed.
+                assertThat(mq.admin().purgeTopic("orders")).isEqualTo(4);
+                assertThat(old.run(tail + " --append")).as(old.output()).isZero();
+                assertThat(bodies(second.server())).isEmpty();
+                assertThat(mq.cancel("orders", "job-1")).isNotEqualTo(JobResult.CANCELLED);
             }
         }
     }
