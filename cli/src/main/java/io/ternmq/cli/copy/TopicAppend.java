@@ -4,6 +4,7 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.admin.NameEscaping;
+import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
@@ -30,6 +31,7 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,14 +118,28 @@ public final class TopicAppend {
         onMissing = message -> {};
     }
 
-    /** Returns the escaped names of the topics that can be appended, sorted. */
+    /** Returns the escaped names of the sources' topics, sorted. */
     public static List<String> topics(List<Source> sources) {
         return sources.stream()
                 .flatMap(source -> source.catalog.topics().keySet().stream())
-                .filter(name -> !GroupTopics.contains(name))
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    /** Returns false for a group's retries and dead letters, which can only be {@linkplain #list listed}. */
+    public boolean canRun() {
+        return !GroupTopics.contains(topic);
+    }
+
+    /** Counts the sources' transactional messages that are still undecided, and so are neither listed nor appended. */
+    public long undecidedCount() {
+        return sources.stream()
+                .flatMap(source -> source.endpoint.admin(admin -> admin.transactions().list(Page.LIMIT_MAX)).stream()
+                        .filter(half -> topic.equals(half.topic()))
+                        .flatMap(half -> Stream.ofNullable(half.message()))
+                        .filter(message -> message.stored().toEpochMilli() > sinceMs(source)))
+                .count();
     }
 
     private long sinceMs(Source source) {
@@ -144,7 +160,7 @@ public final class TopicAppend {
         List<Source> having = sources.stream()
                 .filter(source -> source.catalog.topics().containsKey(topic))
                 .toList();
-        if (having.isEmpty() || GroupTopics.contains(topic)) {
+        if (having.isEmpty() || !canRun()) {
             throw new InvalidRequestException(
                     "--topic: '" + NameEscaping.unescape(topic) + "' (expected: a topic of the source)");
         }

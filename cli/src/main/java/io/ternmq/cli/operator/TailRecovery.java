@@ -57,11 +57,17 @@ public final class TailRecovery implements AutoCloseable {
         return new CopyEndpoint(EngineMQ.engineOf(queue), TIMEOUT, false);
     }
 
-    /** Visits the messages that the new site lacks, and returns their topics. */
+    /** Visits the messages that the new site lacks, and returns their topics. Reports those that cannot be appended. */
     public Set<String> list(Consumer<LostMessage> visitor) {
         Set<String> topics = new TreeSet<>();
         for (String topic : TopicAppend.topics(sources)) {
-            of(topic).list(message -> {
+            TopicAppend append = of(topic);
+            long[] leftOut = {0};
+            append.list(message -> {
+                if (!append.canRun()) {
+                    leftOut[0]++;
+                    return;
+                }
                 topics.add(topic);
                 visitor.accept(new LostMessage(
                         NameEscaping.unescape(topic),
@@ -70,8 +76,16 @@ public final class TailRecovery implements AutoCloseable {
                         message.headers().keys(),
                         message.body().length));
             });
+            reportLeftOut(leftOut[0], "dead letters or retries", topic);
+            reportLeftOut(append.undecidedCount(), "undecided transactional messages", topic);
         }
         return topics;
+    }
+
+    private void reportLeftOut(long count, String kind, String topic) {
+        if (count > 0) {
+            notices.accept("not recovered: " + count + " " + kind + " in '" + NameEscaping.unescape(topic) + "'");
+        }
     }
 
     /** Appends to the topics that {@link #list} has returned. Returns whether the new site then lacks no message. */

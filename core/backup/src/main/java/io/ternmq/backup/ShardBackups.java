@@ -390,6 +390,9 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
         if (position < 0 || position > shard.broker().shard().stats().committedPosition()) {
             throw AdminException.invalid("position: " + position + " (expected: one within the log)");
         }
+        if (site.isFenced()) { // such a site can be backed up, but records nothing
+            return;
+        }
         String id = idOf(destination);
         boolean unused = new LoggedSettings(new ShardAccess(shard.broker())).change(edit -> {
             edit.requireSpace();
@@ -433,6 +436,9 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
         checkLength(backup.id().length()
                 + backup.destination().length()
                 + String.valueOf(backup.history()).length());
+        if (site.isFenced()) {
+            return;
+        }
         put(LAST, backup);
         long nowMs = shard.broker().timeMs();
         BackupPositions positions = BackupPositions.of(table());

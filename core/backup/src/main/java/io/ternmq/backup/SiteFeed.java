@@ -118,7 +118,7 @@ final class SiteFeed extends Feed {
         try {
             admin().shard(admin().shards().get(shard)).backups().copied(destination, position);
         } catch (AdminException rejection) {
-            if (rejection.kind() != AdminException.Kind.READ_ONLY) { // a fenced or full site can still be read
+            if (rejection.kind() != AdminException.Kind.READ_ONLY) { // a full site can still be read
                 throw rejection;
             }
         }

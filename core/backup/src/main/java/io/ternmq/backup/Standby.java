@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.agrona.concurrent.EpochClock;
@@ -57,6 +58,7 @@ public final class Standby implements AutoCloseable {
     private volatile boolean lacksKey;
     private volatile boolean isSourceFenced;
     private volatile long dataTimeMs;
+    private volatile Supplier<List<HealthProblem>> otherProblems = List::of;
     private volatile String failure = "";
     /** Why the copy cannot be continued; empty if it can. */
     private volatile String gap = "";
@@ -330,10 +332,15 @@ public final class Standby implements AutoCloseable {
         return TimeUnit.NANOSECONDS.toMillis(nanoClock.nanoTime() - sinceNs);
     }
 
+    /** Adds the problems of another part to the status. The source must not block. */
+    public void watch(Supplier<List<HealthProblem>> source) {
+        otherProblems = source;
+    }
+
     /** Does not block. */
     public Status status() {
         long lagMs = elapsedMs(caughtUpNs);
-        List<HealthProblem> problems = new ArrayList<>();
+        List<HealthProblem> problems = new ArrayList<>(otherProblems.get());
         String reason = Stream.of(gap, failure, isSourceFenced ? FENCED : "").filter(text -> !text.isEmpty()).collect(Collectors.joining("; "));
         if (!reason.isEmpty() || lagMs > CHECK_MS) {
             problems.add(ProblemKind.STANDBY_BEHIND.at(

@@ -63,11 +63,13 @@ public final class PartitionEpochs {
     }
 
     /**
-     * Makes the log's next writer start an epoch, under the conditions of {@link OfflineSettings#put}.
+     * Makes the log's next writer start an epoch, under the conditions of {@link OfflineSettings#put}. Also forgets MQTT's
+     * unreleased packet ids: their release may be lost, and a new message with such an id would pass for a duplicate.
      *
      * @param hasGaps whether messages before the log's end may be missing too
      */
     public static void markTruncated(ShardLog opened, boolean hasGaps) {
+        OfflineSettings.deleteAll(opened, StateKind.MQTT_RECEIPT);
         if (opened.featureLevel().has(Feature.PARTITION_EPOCHS)) {
             OfflineSettings.put(opened, UNCERTAIN_END, hasGaps);
         } else {

@@ -12,6 +12,7 @@ import io.ternmq.TernMQ;
 import io.ternmq.backup.BackupCatalog;
 import io.ternmq.backup.BackupStore;
 import io.ternmq.backup.Restore;
+import io.ternmq.fixtures.SeaweedFs;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URI;

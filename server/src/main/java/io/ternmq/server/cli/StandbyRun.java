@@ -11,12 +11,15 @@ import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.ServerOptions;
 import io.ternmq.cli.terminal.Fields;
 import io.ternmq.client.json.JsonText;
+import io.ternmq.server.oidc.OidcProvider;
+import io.ternmq.server.oidc.OidcSettings;
 import io.ternmq.server.settings.StandbyPlan;
 import io.ternmq.server.wiring.StandbyPorts;
 import io.ternmq.web.SecretKeyFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -82,8 +85,12 @@ final class StandbyRun implements AutoCloseable {
                 context.clock(),
                 context.nanoClock());
         if (standby != null) {
+            // The provider's keys are in no backup, and the provider may be lost with the first site.
+            OidcSettings oidc = plan.node().logins().oidc();
             try (standby;
+                    var provider = oidc == null ? null : new OidcProvider(oidc, context.clock());
                     var ports = StandbyPorts.open(plan.node(), standby::status, context.clock())) {
+                standby.watch(provider == null ? List::of : provider::problems);
                 announce(feed.location(), ports.httpPort(), printsJson);
                 while (promotion == null) {
                     if (isStopped.getAsBoolean()) {

@@ -16,6 +16,8 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import io.netty.handler.codec.LengthFieldPrepender;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -32,7 +34,14 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.backup.Standby;
 import io.ternmq.client.json.JsonText;
+import io.ternmq.kafka.KafkaSettings;
+import io.ternmq.kafka.api.ApiVersionsApi;
+import io.ternmq.kafka.codec.Api;
+import io.ternmq.kafka.codec.KafkaError;
+import io.ternmq.kafka.codec.Struct;
+import io.ternmq.kafka.codec.WireOutput;
 import io.ternmq.mqtt.MqttSettings;
+import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.net.CannotListenException;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RemotingFrameDecoder;
@@ -47,6 +56,7 @@ import io.ternmq.tls.ServerTls;
 import io.ternmq.tls.TlsDetector;
 import io.ternmq.tls.TlsInitializer;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -58,11 +68,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
+import org.slf4j.LoggerFactory;
 
 /**
  * The ports of a standby. They serve its health and metrics, and reject everything else with the reason. Each response
- * ends the connection, so that a client tries its next address. Kafka's port stays closed, because that protocol has no
- * error for it. Nothing here can reach the data, so nothing needs a login.
+ * ends the connection, so that a client tries its next address. Nothing here can reach the data, so nothing needs a login.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write only ends a connection that ends anyway
 public final class StandbyPorts implements AutoCloseable {
@@ -83,6 +93,7 @@ public final class StandbyPorts implements AutoCloseable {
             1, new DefaultThreadFactory("tern-standby-ports", true), NioIoHandler.newFactory());
     private final Supplier<Standby.Status> status;
     private final EpochClock clock;
+    private final RateLimitedLog warnings;
 
     private int connectionCount;
     private int httpPort;
@@ -90,6 +101,7 @@ public final class StandbyPorts implements AutoCloseable {
     private StandbyPorts(Supplier<Standby.Status> status, EpochClock clock) {
         this.status = status;
         this.clock = clock;
+        this.warnings = new RateLimitedLog(LoggerFactory.getLogger(StandbyPorts.class), clock);
     }
 
     /** @throws CannotListenException if a port is in use that the promoted server would need */
@@ -129,6 +141,15 @@ public final class StandbyPorts implements AutoCloseable {
                             mqtt.tls(),
                             List.of(),
                             line -> line.addLast(new MqttRejection())));
+        }
+        KafkaSettings kafka = plan.kafka();
+        if (kafka != null) {
+            int unused = bind(kafka.host(), kafka.port(), kafka.isOptional(), kafka.tls(), List.of(), this::serveKafka);
+            KafkaSettings.External external = kafka.external();
+            if (external != null) {
+                unused = bind(
+                        kafka.host(), external.port(), external.isOptional(), kafka.tls(), List.of(), this::serveKafka);
+            }
         }
         HttpPlan http = plan.http();
         if (http != null) {
@@ -246,6 +267,34 @@ public final class StandbyPorts implements AutoCloseable {
                 context.writeAndFlush(new DefaultHttp2HeadersFrame(trailers, true).stream(request.stream()))
                         .addListener(written -> context.channel().close());
             }
+        });
+    }
+
+    /**
+     * Only errors that clients take as fatal can carry a text at this stage, so the reason goes to the log. Clients that
+     * got a list of versions would prefer this connection to the other site's address.
+     */
+    private void serveKafka(ChannelPipeline pipeline) {
+        var frames = new LengthFieldBasedFrameDecoder(REQUEST_BYTES_MAX, 0, Integer.BYTES, 0, Integer.BYTES);
+        on(pipeline.addLast(frames, new LengthFieldPrepender(Integer.BYTES)), (context, message) -> {
+            warnings.warn(
+                    "kafka", "Closed the Kafka connection from " + context.channel().remoteAddress() + ": " + REASON);
+            ByteBuf request = (ByteBuf) message;
+            Api<?, ?> api = ApiVersionsApi.API;
+            if (request.readShort() != api.key()) {
+                context.close();
+                return;
+            }
+            int wanted = request.readShort();
+            int version = api.serves(wanted) ? wanted : 0; // which every client can read
+            var out = new WireOutput();
+            out.int32(request.readInt());
+            Struct.encode(
+                    new ApiVersionsApi.Response(KafkaError.BROKER_NOT_AVAILABLE, List.of(), 0, List.of(), -1, List.of()),
+                    out,
+                    version,
+                    api.isFlexible(version));
+            respond(context, Unpooled.wrappedBuffer(out.finish().toArray(ByteBuffer[]::new)));
         });
     }
 

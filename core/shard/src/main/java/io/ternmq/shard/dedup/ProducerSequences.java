@@ -8,6 +8,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.protocol.upgrade.Feature;
+import io.ternmq.shard.catalog.EpochPage;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.record.ProducerBatchStored;
@@ -46,12 +47,23 @@ public final class ProducerSequences {
         }
         ProducerBatchStored original = producer.find(sequence, count);
         int expected = sequence.epoch() == producer.epoch() ? producer.nextSequence() : 0;
-        if (original == null && sequence.first() != expected) {
+        if (original == null && sequence.first() > expected && mayHaveLostBatches(decision, producer)) {
+            checkUnknown(decision, sequence, isRetry);
+        } else if (original == null && sequence.first() != expected) {
             throw new RejectedException(
                     ErrorCode.OUT_OF_SEQUENCE,
                     "sequence number: " + sequence.first() + " (expected: " + expected + ")");
         }
         return original;
+    }
+
+    /**
+     * A restore or a failover can lose a producer's latest batches. librdkafka would take the resulting sequence error as
+     * fatal, which is right only for a transaction.
+     */
+    private static boolean mayHaveLostBatches(Decision decision, ProducerState producer) {
+        EpochPage epochs = EpochPage.first(decision.state().table(), producer.topic());
+        return epochs != null && producer.writtenMs() < epochs.startedMs() && !producer.isTransactional();
     }
 
     /**

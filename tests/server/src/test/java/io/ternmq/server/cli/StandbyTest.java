@@ -3,8 +3,14 @@ package io.ternmq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import apache.rocketmq.v2.MessagingServiceGrpc;
+import apache.rocketmq.v2.QueryRouteRequest;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
 import io.ternmq.JobResult;
+import io.ternmq.Lease;
 import io.ternmq.Message;
+import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.backup.StandbyDirectory;
 import io.ternmq.server.NodePorts;
@@ -12,6 +18,7 @@ import io.ternmq.server.ServerFixture;
 import io.ternmq.shard.SiteFence;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -86,9 +93,16 @@ class StandbyTest {
                 awaitBody(third, first, "two");
                 new ServerCommands(first.address()).succeed("sub orders --group billing --from earliest --count 2");
                 Instant unused = send(first, "three");
+                try (TernMQ mq = TernMQ.at("tern://" + first.address()).open();
+                        var audit = mq.receiver("audit", "orders")
+                                .startAt(StartAt.EARLIEST)
+                                .open()) {
+                    Lease lease = audit.receive(1, Duration.ofMinutes(1)).get(0);
 
-                assertThat(second.promote(" --planned")).isTrue();
-                assertFenced(first);
+                    assertThat(second.promote(" --planned")).isTrue();
+                    assertFenced(first);
+                    assertThatThrownBy(lease::ack).hasMessageContaining("fenced");
+                }
             }
             var tern = new ServerCommands(second.server().address());
             tern.succeed("sub orders --group billing --from earliest --count 1 --json");
@@ -221,6 +235,8 @@ class StandbyTest {
                 folder.resolve("store"),
                 "broker.port=" + port,
                 "http.port=" + (port - 3),
+                "grpc.port=" + (port - 1),
+                "kafka.port=" + (port - 5),
                 "mqtt.port=" + (port - 4))) {
             DocumentedCluster.patiently()
                     .until(() -> standby.run("status") == 1 && standby.output().contains("standby-behind"));
@@ -232,6 +248,20 @@ class StandbyTest {
             assertThat(exchange(port - 3, "GET /api/v1/topics HTTP/1.1\r\n\r\n"))
                     .contains("503", "is a standby");
             assertThat(exchange(port - 4, "\u0010\r\0\4MQTT\5\2\0\0\0\0\0")).contains("is a standby");
+            // ApiVersions 0 with the correlation id 9 gets BROKER_NOT_AVAILABLE.
+            assertThat(exchange(port - 5, "\0\0\0\n\0\22\0\0\0\0\0\t\0\0"))
+                    .isEqualTo("\0\0\0\n\0\0\0\t\0\b\0\0\0\0");
+            ManagedChannel grpc = NettyChannelBuilder.forAddress(
+                            new InetSocketAddress(InetAddress.getLoopbackAddress(), port - 1))
+                    .usePlaintext()
+                    .build();
+            try {
+                assertThatThrownBy(() -> MessagingServiceGrpc.newBlockingStub(grpc)
+                                .queryRoute(QueryRouteRequest.getDefaultInstance()))
+                        .hasMessageContaining("UNAVAILABLE: this server is a standby");
+            } finally {
+                grpc.shutdownNow();
+            }
             var tern = new ServerCommands("");
             assertThat(tern.alone("pub", "orders", "--body", "x", "--timeout", "1", "--connect", "127.0.0.1:" + port))
                     .isOne();
