@@ -135,7 +135,10 @@ public final class TopicAppend {
     /** Counts the sources' transactional messages that are still undecided, and so are neither listed nor appended. */
     public long undecidedCount() {
         return sources.stream()
-                .flatMap(source -> source.endpoint.admin(admin -> admin.transactions().list(Page.LIMIT_MAX)).stream()
+                .flatMap(source -> source
+                        .endpoint
+                        .admin(admin -> admin.transactions().list(Page.LIMIT_MAX))
+                        .stream()
                         .filter(half -> topic.equals(half.topic()))
                         .flatMap(half -> Stream.ofNullable(half.message()))
                         .filter(message -> message.stored().toEpochMilli() > sinceMs(source)))

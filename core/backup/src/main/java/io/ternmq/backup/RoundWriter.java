@@ -57,7 +57,9 @@ final class RoundWriter {
             } catch (GapException gap) {
                 // With an older backup, a replaced or rolled-back site would write its past into these rounds.
                 BackupManifest backup = BackupManifest.newest(rounds.store(), rounds.history());
-                if (backup == null || backup.shards().get(0).timeMs() <= last.parts().get(0).timeMs()) {
+                if (backup == null
+                        || backup.shards().get(0).timeMs()
+                                <= last.parts().get(0).timeMs()) {
                     throw gap;
                 }
                 reader = new RoundReader(rounds.history());

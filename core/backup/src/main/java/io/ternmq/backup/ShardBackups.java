@@ -472,6 +472,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
     @Override
     public String fence(String replaced, String successor) {
         String winner = site.fence(replaced, successor);
+        LOG.warn("Shard {} is fenced for the site {}", shard.number(), winner);
         stopRunning();
         return winner;
     }

@@ -36,7 +36,6 @@ final class SiteFeed extends Feed {
     private String destination = "";
     private boolean isSettled;
     private boolean hasReachedEnd;
-    private volatile boolean isOtherSite;
 
     private record Confirmation(long position, long timeMs) {}
 
@@ -163,13 +162,7 @@ final class SiteFeed extends Feed {
     @Override
     String fence(Fence fence) {
         try (Connection site = address.open()) {
-            if (isOtherSite) { // whose audit log would otherwise grow with every retry
-                SiteState.requireId(site.admin().backups().site(), fence.site());
-            }
             return fence.apply(site.admin());
-        } catch (AdminException rejection) {
-            isOtherSite = rejection.code().equals(SiteState.OTHER_SITE);
-            throw rejection;
         }
     }
 

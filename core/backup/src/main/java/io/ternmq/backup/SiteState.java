@@ -83,14 +83,11 @@ record SiteState(LocalShard shard) {
         if (!ID.matcher(successor).matches()) {
             throw AdminException.invalid("successor: " + successor + " (expected: 32 hexadecimal digits)");
         }
-        requireId(site(), site);
-        return new ShardAccess(shard.broker()).<String>execute(outcome -> new SiteFence(successor, outcome));
-    }
-
-    static void requireId(@Nullable Site site, String id) {
-        if (site == null || !site.id().equals(id)) {
+        Site own = site();
+        if (own == null || !own.id().equals(site)) {
             throw new AdminException(
-                    AdminException.Kind.NOT_FOUND, OTHER_SITE, "site: " + id + " (expected: the id of this site)");
+                    AdminException.Kind.NOT_FOUND, OTHER_SITE, "site: " + site + " (expected: the id of this site)");
         }
+        return new ShardAccess(shard.broker()).<String>execute(outcome -> new SiteFence(successor, outcome));
     }
 }

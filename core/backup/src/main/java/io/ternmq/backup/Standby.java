@@ -341,7 +341,9 @@ public final class Standby implements AutoCloseable {
     public Status status() {
         long lagMs = elapsedMs(caughtUpNs);
         List<HealthProblem> problems = new ArrayList<>(otherProblems.get());
-        String reason = Stream.of(gap, failure, isSourceFenced ? FENCED : "").filter(text -> !text.isEmpty()).collect(Collectors.joining("; "));
+        String reason = Stream.of(gap, failure, isSourceFenced ? FENCED : "")
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining("; "));
         if (!reason.isEmpty() || lagMs > CHECK_MS) {
             problems.add(ProblemKind.STANDBY_BEHIND.at(
                     "", "the standby is behind: " + (reason.isEmpty() ? "it is still copying" : reason)));

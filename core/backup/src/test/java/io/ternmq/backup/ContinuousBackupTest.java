@@ -239,11 +239,13 @@ class ContinuousBackupTest {
     void aPlannedSwitchFencesNothingIfTheStandbyCannotFollow() throws IOException {
         try (Standby standby = standby("second")) {
             awaitTime(standby, put("a"));
-            var newer = new Round(true, DataFormat.CURRENT + 1, "", rounds.read(0).parts());
+            var newer =
+                    new Round(true, DataFormat.CURRENT + 1, "", rounds.read(0).parts());
             store.create(rounds.name(1), newer.encode());
             awaitProblem(standby, "feature level");
 
-            assertThatThrownBy(() -> standby.promote(Promotion.Mode.PLANNED)).hasMessageContaining("nothing has changed");
+            assertThatThrownBy(() -> standby.promote(Promotion.Mode.PLANNED))
+                    .hasMessageContaining("nothing has changed");
             assertThat(Fence.all(store)).isEmpty();
         }
     }

@@ -278,7 +278,8 @@ public final class StandbyPorts implements AutoCloseable {
         var frames = new LengthFieldBasedFrameDecoder(REQUEST_BYTES_MAX, 0, Integer.BYTES, 0, Integer.BYTES);
         on(pipeline.addLast(frames, new LengthFieldPrepender(Integer.BYTES)), (context, message) -> {
             warnings.warn(
-                    "kafka", "Closed the Kafka connection from " + context.channel().remoteAddress() + ": " + REASON);
+                    "kafka",
+                    "Closed the Kafka connection from " + context.channel().remoteAddress() + ": " + REASON);
             ByteBuf request = (ByteBuf) message;
             Api<?, ?> api = ApiVersionsApi.API;
             if (request.readShort() != api.key()) {
@@ -290,7 +291,8 @@ public final class StandbyPorts implements AutoCloseable {
             var out = new WireOutput();
             out.int32(request.readInt());
             Struct.encode(
-                    new ApiVersionsApi.Response(KafkaError.BROKER_NOT_AVAILABLE, List.of(), 0, List.of(), -1, List.of()),
+                    new ApiVersionsApi.Response(
+                            KafkaError.BROKER_NOT_AVAILABLE, List.of(), 0, List.of(), -1, List.of()),
                     out,
                     version,
                     api.isFlexible(version));

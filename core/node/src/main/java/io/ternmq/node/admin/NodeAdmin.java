@@ -134,12 +134,13 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
 
     @Override
     public boolean isReady() {
-        return !node.router().isFenced() && node.router().shards().stream().anyMatch(handle -> {
-            LocalShard local = handle.local();
-            return local == null
-                    ? handle.state() == ShardHandle.State.REMOTE
-                    : local.broker().stats().stoppedReason() == null;
-        });
+        return !node.router().isFenced()
+                && node.router().shards().stream().anyMatch(handle -> {
+                    LocalShard local = handle.local();
+                    return local == null
+                            ? handle.state() == ShardHandle.State.REMOTE
+                            : local.broker().stats().stoppedReason() == null;
+                });
     }
 
     @Override

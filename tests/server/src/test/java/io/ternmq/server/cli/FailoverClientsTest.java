@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import io.ternmq.Message;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
@@ -12,9 +15,6 @@ import io.ternmq.fixtures.MockProvider;
 import io.ternmq.server.MqttPackets;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
-import com.nimbusds.jose.jwk.Curve;
-import com.nimbusds.jose.jwk.JWKSet;
-import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -184,7 +184,10 @@ class FailoverClientsTest {
         String python = "/usr/bin/python3";
         assumeTrue(
                 Files.exists(Path.of(python))
-                        && new ProcessBuilder(python, "-c", "import confluent_kafka").start().waitFor() == 0,
+                        && new ProcessBuilder(python, "-c", "import confluent_kafka")
+                                        .start()
+                                        .waitFor()
+                                == 0,
                 "python3-confluent-kafka is not installed");
         tern.succeed("topic create events --partitions 1");
         Process client = new ProcessBuilder(python, "-uc", """
@@ -272,7 +275,8 @@ class FailoverClientsTest {
             provider.on("/keys", request -> new MockProvider.Reply(200, keys));
             try (var standby = standby("b", "oidc.issuer=" + provider.issuer() + "/", "oidc.audience=ternmq")) {
                 DocumentedCluster.patiently()
-                        .until(() -> standby.run("status") == 1 && standby.output().contains("access.key"));
+                        .until(() ->
+                                standby.run("status") == 1 && standby.output().contains("access.key"));
                 assertThat(standby.run("promote --planned")).isOne();
                 assertThat(standby.output()).contains("access.key");
                 tern.succeed("pub orders --body one", login);

@@ -63,7 +63,8 @@ class StandbyDrillTest {
     }
 
     private void follow(String heading) throws Exception {
-        for (String block : ManualSection.read("docs/operate/standby.md", heading).all("bash")) {
+        for (String block :
+                ManualSection.read("docs/operate/standby.md", heading).all("bash")) {
             for (String command : block.lines().toList()) {
                 run(command);
             }

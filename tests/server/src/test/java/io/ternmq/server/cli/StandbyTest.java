@@ -249,8 +249,7 @@ class StandbyTest {
                     .contains("503", "is a standby");
             assertThat(exchange(port - 4, "\u0010\r\0\4MQTT\5\2\0\0\0\0\0")).contains("is a standby");
             // ApiVersions 0 with the correlation id 9 gets BROKER_NOT_AVAILABLE.
-            assertThat(exchange(port - 5, "\0\0\0\n\0\22\0\0\0\0\0\t\0\0"))
-                    .isEqualTo("\0\0\0\n\0\0\0\t\0\b\0\0\0\0");
+            assertThat(exchange(port - 5, "\0\0\0\n\0\22\0\0\0\0\0\t\0\0")).isEqualTo("\0\0\0\n\0\0\0\t\0\b\0\0\0\0");
             ManagedChannel grpc = NettyChannelBuilder.forAddress(
                             new InetSocketAddress(InetAddress.getLoopbackAddress(), port - 1))
                     .usePlaintext()
