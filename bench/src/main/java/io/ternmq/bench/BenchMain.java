@@ -23,6 +23,7 @@ import io.ternmq.bench.compare.OutboxBench;
 import io.ternmq.bench.compare.PerformanceBench;
 import io.ternmq.bench.compare.RegressionBench;
 import io.ternmq.bench.compare.RestartBench;
+import io.ternmq.bench.compare.StandbyBench;
 import io.ternmq.bench.compare.TimersBench;
 import io.ternmq.bench.compare.TransactionsBench;
 import io.ternmq.bench.engine.AppendBench;
@@ -55,7 +56,7 @@ import java.util.List;
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "performance, regression, compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, transactions, transactions-load, compaction, ageing, ordered, ordered-load, keys, keys-load, mqtt, isolation, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, outbox, outbox-backlog, cost, queues, restart, footprint, test-server, backup, many-queues, timers, timer-load";
+            "performance, regression, compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, transactions, transactions-load, compaction, ageing, ordered, ordered-load, keys, keys-load, mqtt, isolation, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, outbox, outbox-backlog, cost, queues, restart, footprint, test-server, backup, standby, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 
@@ -125,6 +126,7 @@ public final class BenchMain {
             case "cost" -> new CostBench(options, System.out).run();
             case "queues" -> new QueuesBench(options, System.out).run();
             case "backup" -> new BackupBench(options, System.out).run();
+            case "standby" -> new StandbyBench(options, System.out).run();
             case "restart" -> new RestartBench(options, System.out).run();
             case "footprint" -> new FootprintBench(options, System.out).run();
             case "test-server" -> new TestServerBench(options, System.out).run();

@@ -54,7 +54,7 @@ public final class KafkaCapacity implements AutoCloseable {
     }
 
     /** Returns once all partitions are served. */
-    static List<TopicPartition> createTopic(Admin admin, String topic, int partitionCount)
+    public static List<TopicPartition> createTopic(Admin admin, String topic, int partitionCount)
             throws IOException, InterruptedException {
         List<TopicPartition> partitions = IntStream.range(0, partitionCount)
                 .mapToObj(partition -> new TopicPartition(topic, partition))

@@ -48,6 +48,16 @@ final class Payload {
         return body.length >= HEADER_BYTES && (long) LONG.get(body, 0) == runId;
     }
 
+    /** Returns the sequence number of this run's last body within other bytes, or -1. */
+    long lastSequenceIn(byte[] bytes) {
+        for (int at = bytes.length - template.length; at >= 0; at--) {
+            if ((long) LONG.get(bytes, at) == runId) {
+                return (long) LONG.get(bytes, at + SEQUENCE);
+            }
+        }
+        return -1;
+    }
+
     static long sequence(byte[] body) {
         return (long) LONG.get(body, SEQUENCE);
     }
