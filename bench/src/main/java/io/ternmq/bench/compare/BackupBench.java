@@ -72,7 +72,9 @@ public final class BackupBench {
                 begin = ServerStats.read();
                 TimeUnit.MILLISECONDS.sleep(phaseMs);
                 started = ServerStats.read();
-                first = writer.equals("server") ? ternMq.backUp() : ternMq.backUp(destination.toString(), "--rate", rate);
+                first = writer.equals("server")
+                        ? ternMq.backUp()
+                        : ternMq.backUp(destination.toString(), "--rate", rate);
                 ended = ServerStats.read();
                 TimeUnit.MILLISECONDS.sleep(phaseMs);
                 end = ServerStats.read();

@@ -103,8 +103,8 @@ final class SiteFailover {
             killDuringBackup(first, producer, store);
             promote(producer);
         }
-        for (Path directory :
-                List.of(destination, ternMq.dataDirectory(), ternMq.dataDirectory(STANDBY), ternMq.dataDirectory(PLAIN))) {
+        for (Path directory : List.of(
+                destination, ternMq.dataDirectory(), ternMq.dataDirectory(STANDBY), ternMq.dataDirectory(PLAIN))) {
             Directories.recreate(directory);
         }
         return result.put("flush", flush.name().toLowerCase(Locale.ROOT));
@@ -113,7 +113,8 @@ final class SiteFailover {
     @SuppressWarnings("try") // the load runs in the background, so its variable is unused
     private void fillAndBackUp(double logBytes) throws IOException, InterruptedException {
         String load = "--mode batch-async --batch 32 --inflight 256 --warmup 0 --seconds 86400 --size " + BODY_BYTES;
-        try (Server server = ternMq.start(Flush.ASYNC, "backup.destination=" + destination, "backup.rate=0", NO_SCRUB)) {
+        try (Server server =
+                ternMq.start(Flush.ASYNC, "backup.destination=" + destination, "backup.rate=0", NO_SCRUB)) {
             try (Tool.Running fill = tool.start("load", List.of(load.split(" ", -1)))) {
                 ServerStats.awaitLogBytes(logBytes);
             }
@@ -202,7 +203,9 @@ final class SiteFailover {
             first.kill();
             result.put(
                     "exposure_in_backup_s",
-                    Math.max(exposureSeconds, result.number("exposure_in_backup_s").orElseThrow()));
+                    Math.max(
+                            exposureSeconds,
+                            result.number("exposure_in_backup_s").orElseThrow()));
         } finally {
             backup.destroyForcibly().waitFor();
         }
@@ -217,7 +220,10 @@ final class SiteFailover {
             client.nextLine();
             long commandMs = System.currentTimeMillis();
             JsonLine unused = ternMq.run(
-                    "standby", "promote", "--data", ternMq.dataDirectory(STANDBY).toString());
+                    "standby",
+                    "promote",
+                    "--data",
+                    ternMq.dataDirectory(STANDBY).toString());
             double firstSendMs = client.lastLine()
                     .number("first_send_ms")
                     .orElseThrow(() -> new IOException("the promoted site accepts no send; see logs/standby.out"));

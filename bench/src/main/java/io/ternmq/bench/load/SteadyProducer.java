@@ -79,7 +79,8 @@ public final class SteadyProducer implements AutoCloseable {
             if (error != null) {
                 failure = error;
             } else if (stored.offset() != acknowledgements.count()) {
-                failure = new IOException("offset: " + stored.offset() + " (expected: " + acknowledgements.count() + ")");
+                failure =
+                        new IOException("offset: " + stored.offset() + " (expected: " + acknowledgements.count() + ")");
             } else {
                 acknowledgements.add(System.nanoTime());
             }
