@@ -2,8 +2,6 @@ package io.ternmq.backup;
 
 import io.ternmq.log.DataFormat;
 import io.ternmq.shard.ClockHistory;
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -11,8 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.zip.CRC32C;
-import java.util.zip.CheckedOutputStream;
 
 /**
  * The entries that all shards have added since the previous round. A continuous backup is a numbered series of them.
@@ -38,6 +34,8 @@ record Round(boolean isComplete, int dataFormat, String keyFingerprint, List<Par
 
     private static final int MAGIC = 0x54524E44;
     private static final int VERSION = 1;
+    private static final int HEADER_BYTES = 4 * Integer.BYTES + 2;
+    private static final int PART_HEADER_BYTES = 5 * Long.BYTES + 2 * Integer.BYTES;
 
     /**
      * One shard's entries.
@@ -83,31 +81,31 @@ record Round(boolean isComplete, int dataFormat, String keyFingerprint, List<Par
                 : part.begin == 0;
     }
 
-    byte[] encode() throws IOException {
-        var bytes = new ByteArrayOutputStream(
-                parts.stream().mapToInt(part -> part.entries.length + 128).sum());
-        var checked = new CheckedOutputStream(bytes, new CRC32C());
-        var out = new DataOutputStream(checked);
-        out.writeInt(MAGIC);
-        out.writeByte(VERSION);
-        out.writeBoolean(isComplete);
-        out.writeInt(dataFormat);
-        write(out, keyFingerprint.getBytes(StandardCharsets.UTF_8));
-        out.writeInt(parts.size());
+    byte[] encode() {
+        int length = HEADER_BYTES + utf8(keyFingerprint).length;
+        for (Part part : parts) {
+            length += PART_HEADER_BYTES + utf8(part.clock).length + part.entries.length;
+        }
+        ByteBuffer out = ByteBuffer.allocate(length + Integer.BYTES);
+        out.putInt(MAGIC).put((byte) VERSION).put((byte) (isComplete ? 1 : 0)).putInt(dataFormat);
+        write(out, utf8(keyFingerprint));
+        out.putInt(parts.size());
         for (Part part : parts) {
             for (long number : new long[] {part.logId, part.begin, part.cut, part.timeMs, part.checksum}) {
-                out.writeLong(number);
+                out.putLong(number);
             }
-            write(out, part.clock.getBytes(StandardCharsets.UTF_8));
+            write(out, utf8(part.clock));
             write(out, part.entries);
         }
-        out.writeInt((int) checked.getChecksum().getValue());
-        return bytes.toByteArray();
+        return out.putInt(BackupPiece.checksum(out.array(), length)).array();
     }
 
-    private static void write(DataOutputStream out, byte[] bytes) throws IOException {
-        out.writeInt(bytes.length);
-        out.write(bytes);
+    private static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void write(ByteBuffer out, byte[] bytes) {
+        out.putInt(bytes.length).put(bytes);
     }
 
     /**

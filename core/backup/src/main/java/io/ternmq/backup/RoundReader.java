@@ -6,7 +6,6 @@ import io.ternmq.admin.BackupAdmin.Entries;
 import io.ternmq.admin.BackupAdmin.ShardEnd;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.log.entry.EntryLayout;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -79,16 +78,17 @@ final class RoundReader {
         if (cut.logId() != from.logId() || end < from.position()) {
             throw GapException.divergence(logAt(number, from.position()) + " is another one, or ends earlier");
         }
-        var bytes = new ByteArrayOutputStream();
+        List<byte[]> runs = new ArrayList<>();
         long checksum = from.checksum();
-        for (long at = from.position(); at < end && bytes.size() < bytesMax; at = from.position() + bytes.size()) {
+        for (long at = from.position(); at < end && at - from.position() < bytesMax; ) {
             Entries entries = readEntries(wanted.shards.get(number), number, at, end);
             int previous = ByteBuffer.wrap(entries.bytes()).getInt(EntryLayout.PREVIOUS_CHECKSUM);
             if (checksum != BackupAdmin.NO_ENTRY && previous != (int) checksum) {
                 throw GapException.divergence(logAt(number, at) + " has other entries");
             }
             checksum = entries.lastChecksum();
-            bytes.writeBytes(entries.bytes());
+            runs.add(entries.bytes());
+            at += entries.bytes().length;
         }
         boolean isSameClock = number < clocks.size() && clocks.get(number).equals(cut.clock());
         return new Round.Part(
@@ -98,7 +98,14 @@ final class RoundReader {
                 cut.timeMs(),
                 checksum,
                 isSameClock ? Round.SAME_CLOCK : cut.clock(),
-                bytes.toByteArray());
+                runs.size() == 1 ? runs.get(0) : join(runs));
+    }
+
+    private static byte[] join(List<byte[]> runs) {
+        ByteBuffer joined =
+                ByteBuffer.allocate(runs.stream().mapToInt(run -> run.length).sum());
+        runs.forEach(joined::put);
+        return joined.array();
     }
 
     /** Call when a round is stored, so that later ones can leave out its clocks. */

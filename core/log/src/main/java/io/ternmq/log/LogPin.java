@@ -269,8 +269,18 @@ public final class LogPin implements AutoCloseable {
         } while (position < end
                 && scan.read(position)
                 && position + scan.entry().totalBytes() - begin <= bytesMax);
-        byte[] bytes = Arrays.copyOf(chunk.array(), (int) (position - begin));
-        return new Run(bytes, isCorrupt, lastPosition, Integer.toUnsignedLong(lastChecksum));
+        return new Run(
+                takeChunk((int) (position - begin)), isCorrupt, lastPosition, Integer.toUnsignedLong(lastChecksum));
+    }
+
+    /** A continuous backup reads exactly up to an entry's end, and so fills the chunk, which then needs no copy. */
+    private byte[] takeChunk(int length) {
+        byte[] bytes = chunk.array();
+        if (length < bytes.length) {
+            return Arrays.copyOf(bytes, length);
+        }
+        chunk = ByteBuffer.allocate(0);
+        return bytes;
     }
 
     private Run readCorrupt(long begin, long end, int bytesMax) throws IOException {
