@@ -60,27 +60,27 @@ public final class BackupBench {
         Directories.recreate(destination);
         try (Server server = ternMq.start(Flush.ASYNC, "backup.destination=" + destination, "backup.rate=" + rate)) {
             try (Tool.Running fill = load("--mode batch-async --batch 32 --inflight 256 --size 4000")) {
-                ServerStats.awaitLogBytes(logBytes);
+                StatsSample.awaitLogBytes(logBytes);
             }
-            ServerStats begin;
-            ServerStats started;
-            ServerStats ended;
-            ServerStats end;
+            StatsSample begin;
+            StatsSample started;
+            StatsSample ended;
+            StatsSample end;
             JsonLine first;
             try (Tool.Running load = load("--mode sync --threads 64 --size " + bodyBytes)) {
                 TimeUnit.MILLISECONDS.sleep(2 * phaseMs);
-                begin = ServerStats.read();
+                begin = StatsSample.read();
                 TimeUnit.MILLISECONDS.sleep(phaseMs);
-                started = ServerStats.read();
+                started = StatsSample.read();
                 first = writer.equals("server")
                         ? ternMq.backUp()
                         : ternMq.backUp(destination.toString(), "--rate", rate);
-                ended = ServerStats.read();
+                ended = StatsSample.read();
                 TimeUnit.MILLISECONDS.sleep(phaseMs);
-                end = ServerStats.read();
+                end = StatsSample.read();
             }
             JsonLine second = ternMq.backUp(destination.toString(), "--rate", "0");
-            double newBytes = ServerStats.read().logBytes() - started.logBytes();
+            double newBytes = StatsSample.read().logBytes() - started.logBytes();
             double copiedBytes = second.number("copiedBytes").orElseThrow();
             double without = (started.sendsPerSecondSince(begin) + end.sendsPerSecondSince(ended)) / 2;
             double cost = 1 - ended.sendsPerSecondSince(started) / without;

@@ -116,12 +116,12 @@ final class SiteFailover {
         try (Server server =
                 ternMq.start(Flush.ASYNC, "backup.destination=" + destination, "backup.rate=0", NO_SCRUB)) {
             try (Tool.Running fill = tool.start("load", List.of(load.split(" ", -1)))) {
-                ServerStats.awaitLogBytes(logBytes);
+                StatsSample.awaitLogBytes(logBytes);
             }
             double cpuSeconds = -cpuSeconds(server.processes());
             firstBackupBytes = ternMq.backUp().number("bytes").orElseThrow();
             backupCpuSecondsPerByte = (cpuSeconds + cpuSeconds(server.processes())) / firstBackupBytes;
-            result.put("log_gb", ServerStats.read().logBytes() / StandbyBench.BYTES_PER_GB);
+            result.put("log_gb", StatsSample.read().logBytes() / StandbyBench.BYTES_PER_GB);
         }
     }
 
@@ -134,7 +134,7 @@ final class SiteFailover {
             throws IOException, InterruptedException {
         try (Server plain = ternMq.startBeside(PLAIN, PLAIN_PORT, flush, NO_SCRUB);
                 SteadyProducer plainProducer = producer(PLAIN_PORT - KAFKA_DISTANCE)) {
-            ServerStats filled = ServerStats.read();
+            StatsSample filled = StatsSample.read();
             List<SteadyProducer> both = List.of(producer, plainProducer);
             both.forEach(each -> each.sendAt(WARM_UP_RATE));
             TimeUnit.MILLISECONDS.sleep(warmUpMs);
@@ -144,7 +144,7 @@ final class SiteFailover {
             double unusedDuringWarmUp = store.takeExposureSeconds();
             double addedBytes = ternMq.backUp().number("bytes").orElseThrow() - firstBackupBytes;
             result.put("exposure_in_backup_s", store.takeExposureSeconds());
-            ServerStats backedUp = ServerStats.read();
+            StatsSample backedUp = StatsSample.read();
             // The rounds reach further than the backup, so each is divided by the part of the log that it covers.
             double ofRounds = (double) store.roundBytes() / (backedUp.logBytes() - filled.logBytes());
             double ofBackup = (double) store.otherBytes() / addedBytes;
@@ -165,8 +165,8 @@ final class SiteFailover {
     }
 
     /** An hour's ordinary backup copies gigabytes, so a byte costs it as much as in the first backup. */
-    private void reportCpu(Usage with, Usage without, ServerStats before) throws IOException, InterruptedException {
-        ServerStats after = ServerStats.read();
+    private void reportCpu(Usage with, Usage without, StatsSample before) throws IOException, InterruptedException {
+        StatsSample after = StatsSample.read();
         double bytesPerMessage = (after.logBytes() - before.logBytes()) / (after.sent() - before.sent());
         double backupMicros = 1e6 * backupCpuSecondsPerByte * bytesPerMessage;
         result.put("msg_s", 1e3 * (double) with.count / (double) (turnCount * TURN_MS))
