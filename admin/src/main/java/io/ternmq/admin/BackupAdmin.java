@@ -116,12 +116,11 @@ public interface BackupAdmin {
     Entries readEntries(long position, int bytesMax);
 
     /**
-     * Makes one shard read-only for good, because a standby has replaced its site.
+     * Makes one shard read-only for good, because a standby has replaced its site. No audit entry can follow that.
      *
      * @param site the id of the replaced site; any other site rejects the call
      * @return the successor of the first such call
      */
-    @Audited(value = "standby fence", parameters = "*")
     @Requires(Role.ADMIN)
     String fence(String site, String successor);
 
@@ -130,7 +129,7 @@ public interface BackupAdmin {
      *
      * @param predecessor the id of the site that it has replaced; empty for none
      * @param abandonedHistory the history that the last unplanned promotion has left; empty for none
-     * @param branchTimesMs by shard, the log time of the last entry that this site has of that history
+     * @param branchTimesMs by shard, the log time until which this site has every message of that history
      */
     record Site(String id, String predecessor, String abandonedHistory, List<Long> branchTimesMs) {}
 

@@ -7,7 +7,6 @@ import io.ternmq.admin.ServerAdmin;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,7 +117,7 @@ final class SiteFeed extends Feed {
         try {
             admin().shard(admin().shards().get(shard)).backups().copied(destination, position);
         } catch (AdminException rejection) {
-            if (rejection.kind() != AdminException.Kind.READ_ONLY) { // a fenced or full site can still be read
+            if (rejection.kind() != AdminException.Kind.READ_ONLY) { // a full site can still be read
                 throw rejection;
             }
         }
