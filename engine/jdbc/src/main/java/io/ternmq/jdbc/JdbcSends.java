@@ -10,7 +10,7 @@ import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.send.DeduplicatedSends;
 import io.ternmq.jdbc.send.DueMover;
 import io.ternmq.jdbc.send.JdbcRecallHandle;
-import io.ternmq.jdbc.send.JobRows;
+import io.ternmq.jdbc.send.JobChange;
 import io.ternmq.jdbc.send.JobSends;
 import io.ternmq.jdbc.send.RouteMark;
 import io.ternmq.jdbc.send.WaitingMessages;
@@ -106,10 +106,10 @@ record JdbcSends(
                 .thenApply(stored -> new SendReceipt(message.id(), part.partition(), stored.first(), Optional.empty()));
     }
 
-    private JobRows.Change change(Partition selected, OutgoingMessage message, SendOptions options) {
+    private JobChange change(Partition selected, OutgoingMessage message, SendOptions options) {
         JobRequest job = Objects.requireNonNull(options.job());
         long delayMs = delayMs(message.message());
-        return JobRows.Change.of(
+        return JobChange.of(
                 topics.topicOf(selected),
                 options,
                 target(selected, message.message()).id(),
@@ -245,7 +245,7 @@ record JdbcSends(
     SendReceipt join(Partition selected, OutgoingMessage message, Object resource) {
         if (message.job() != null) {
             // only the application repeats its transaction, so no outcome is kept for a retry
-            JobRows.Change change = change(selected, message, message.options().withoutRequestId());
+            JobChange change = change(selected, message, message.options().withoutRequestId());
             return OutgoingMessage.jobReceipt(
                     message.id(),
                     selected.topic(),

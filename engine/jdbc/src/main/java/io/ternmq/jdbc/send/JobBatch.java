@@ -1,7 +1,6 @@
 package io.ternmq.jdbc.send;
 
-import io.ternmq.jdbc.send.JobRows.Change;
-import io.ternmq.jdbc.send.JobRows.Result;
+import io.ternmq.jdbc.send.JobChange.Result;
 import io.ternmq.jdbc.sql.SentId;
 import io.ternmq.protocol.send.JobOutcome;
 import java.util.ArrayList;
@@ -87,14 +86,14 @@ final class JobBatch {
     /** A row of {@code tern_waiting}. */
     static final class Job {
         /** Null if an earlier transaction has stored the job. */
-        final @Nullable Change change;
+        final @Nullable JobChange change;
 
         final String messageId;
         final long sinceMs;
         long seq;
         long dueMs;
 
-        private Job(@Nullable Change change, long seq, String messageId, long sinceMs) {
+        private Job(@Nullable JobChange change, long seq, String messageId, long sinceMs) {
             this.change = change;
             this.seq = seq;
             this.messageId = messageId;
@@ -112,7 +111,7 @@ final class JobBatch {
         pending.putAll(stored);
     }
 
-    Result decide(Change change) {
+    Result decide(JobChange change) {
         Row request = change.requestId() == null ? null : row(change.requestId());
         if (request != null && request.untilMs > nowMs) {
             return new Result(JobOutcome.ofCode(request.no), Long.MAX_VALUE);
@@ -150,7 +149,7 @@ final class JobBatch {
         }
     }
 
-    private Job add(Change change, long sinceMs) {
+    private Job add(JobChange change, long sinceMs) {
         var job = new Job(change, 0, change.message().id(), sinceMs);
         job.dueMs = change.request().dueMs(change.wantedMs(), sinceMs, nowMs);
         added.add(job);
@@ -159,12 +158,12 @@ final class JobBatch {
         return job;
     }
 
-    private void remove(Change change, Job job) {
+    private void remove(JobChange change, Job job) {
         boolean isNew = added.remove(job);
         if (!isNew) {
             removed.add(job);
         }
-        for (SentId id : JobRows.messageIds(change.topic(), change.request().key(), job.messageId)) {
+        for (SentId id : JobChange.messageIds(change.topic(), change.request().key(), job.messageId)) {
             Row row = rows.get(id);
             if (row != null && (isNew ? row.job == job : row.job == null && row.pos == job.seq)) {
                 row.expire();

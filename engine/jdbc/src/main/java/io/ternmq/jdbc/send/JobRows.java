@@ -4,17 +4,13 @@ import io.ternmq.BusyException;
 import io.ternmq.jdbc.message.PropertiesJson;
 import io.ternmq.jdbc.send.JobBatch.Job;
 import io.ternmq.jdbc.send.JobBatch.Row;
+import io.ternmq.jdbc.send.JobChange.Result;
 import io.ternmq.jdbc.sql.BulkRows;
 import io.ternmq.jdbc.sql.Dialect;
-import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.SentId;
 import io.ternmq.jdbc.sql.SqlFailures;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.protocol.send.JobOutcome;
-import io.ternmq.protocol.send.JobRequest;
-import io.ternmq.protocol.send.SendIdentity;
-import io.ternmq.protocol.send.SendOptions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -28,7 +24,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The keyed jobs of a database. A job is a row of {@code tern_waiting}. Its key is a row of {@code tern_sent} that
@@ -42,54 +37,9 @@ public record JobRows(Dialect dialect, WaitingMessages waiting) {
     private static final Comparator<SentId> LOCK_ORDER =
             Comparator.comparingLong(SentId::high).thenComparingLong(SentId::low);
 
-    /**
-     * A request with its message.
-     *
-     * @param wantedMs the message's own delivery time, by the database's clock
-     * @param requestId null if the request is never repeated
-     * @param messageId null unless the topic has a deduplication window
-     */
-    public record Change(
-            JdbcTopic topic,
-            JobRequest request,
-            int part,
-            NewMessage message,
-            long wantedMs,
-            RouteMark route,
-            SentId key,
-            @Nullable SentId requestId,
-            @Nullable SentId messageId,
-            List<SentId> abandonedIds) {
-
-        public static Change of(
-                JdbcTopic topic, SendOptions options, int part, NewMessage message, long wantedMs, RouteMark route) {
-            JobRequest request = Objects.requireNonNull(options.job());
-            SendIdentity identity = options.identity(options.call(message.id()), topic.deduplicationMs());
-            return new Change(
-                    topic,
-                    request,
-                    part,
-                    message,
-                    wantedMs,
-                    route,
-                    keyId(topic.id(), request.key()),
-                    hash(topic, identity.request(), identity.keptMs()),
-                    hash(topic, identity.message(), identity.keptMs()),
-                    topic.abandonedIds(options));
-        }
-    }
-
-    /** @param dueMs when the stored message is due; {@link Long#MAX_VALUE} if none was stored */
-    public record Result(JobOutcome outcome, long dueMs) {}
-
-    /** A message id has no line break, so it never has the same hash. */
-    private static SentId keyId(int topic, String key) {
-        return SentId.of(topic, "job\n" + key, 0);
-    }
-
     /** Applies a request within an application's transaction. Blocks while another transaction holds the key. */
-    Result join(Connection connection, Change change) throws SQLException {
-        dialect.checkSize(List.of(change.message)); // first, because the application may commit after an exception
+    Result join(Connection connection, JobChange change) throws SQLException {
+        dialect.checkSize(List.of(change.message())); // first, because the application may commit after an exception
         return apply(connection, new JobLocks.Joined(dialect, connection), List.of(change))
                 .get(0);
     }
@@ -98,14 +48,17 @@ public record JobRows(Dialect dialect, WaitingMessages waiting) {
      * Applies requests in their order, within the engine's own transaction. If another transaction uses one of the keys,
      * this fails with a lock timeout or a {@link BusyException}.
      */
-    List<Result> applyAll(Connection connection, List<Change> changes) throws SQLException {
+    List<Result> applyAll(Connection connection, List<JobChange> changes) throws SQLException {
         return apply(connection, new JobLocks.Batched(dialect, connection), changes);
     }
 
     /** All transactions lock keys, then jobs, then ids, and the keys in one order, so that batches do not deadlock. */
-    private List<Result> apply(Connection connection, JobLocks locks, List<Change> changes) throws SQLException {
-        List<SentId> keys =
-                changes.stream().map(Change::key).distinct().sorted(LOCK_ORDER).toList();
+    private List<Result> apply(Connection connection, JobLocks locks, List<JobChange> changes) throws SQLException {
+        List<SentId> keys = changes.stream()
+                .map(JobChange::key)
+                .distinct()
+                .sorted(LOCK_ORDER)
+                .toList();
         Map<SentId, Row> rows = new HashMap<>();
         locks.keys(keys).forEach(row -> rows.put(row.id, row));
         long nowMs = dialect.number(connection, "SELECT $now").orElseThrow();
@@ -128,7 +81,7 @@ public record JobRows(Dialect dialect, WaitingMessages waiting) {
 
         var batch = new JobBatch(nowMs, rows, stored);
         List<Result> results = new ArrayList<>();
-        for (Change change : changes) {
+        for (JobChange change : changes) {
             results.add(batch.decide(change));
         }
         insert(connection, List.copyOf(batch.added()));
@@ -140,19 +93,19 @@ public record JobRows(Dialect dialect, WaitingMessages waiting) {
     }
 
     /** Returns the requests and message ids that the changes may read or write. */
-    private static Set<SentId> ids(List<Change> changes, Map<SentId, Job> stored) {
+    private static Set<SentId> ids(List<JobChange> changes, Map<SentId, Job> stored) {
         Set<SentId> ids = new LinkedHashSet<>();
-        for (Change change : changes) {
-            if (change.requestId != null) {
-                ids.add(change.requestId.row());
+        for (JobChange change : changes) {
+            if (change.requestId() != null) {
+                ids.add(change.requestId().row());
             }
-            if (change.messageId != null) {
-                ids.add(change.messageId.row());
+            if (change.messageId() != null) {
+                ids.add(change.messageId().row());
             }
-            change.abandonedIds.forEach(id -> ids.add(id.row()));
-            Job job = stored.get(change.key);
-            if (job != null && change.request.outcome(true).removesPending()) {
-                ids.addAll(messageIds(change.topic, change.request.key(), job.messageId));
+            change.abandonedIds().forEach(id -> ids.add(id.row()));
+            Job job = stored.get(change.key());
+            if (job != null && change.request().outcome(true).removesPending()) {
+                ids.addAll(JobChange.messageIds(change.topic(), change.request().key(), job.messageId));
             }
         }
         return ids;
@@ -164,8 +117,8 @@ public record JobRows(Dialect dialect, WaitingMessages waiting) {
         }
         List<WaitingMessages.Row> rows = new ArrayList<>();
         for (Job job : jobs) {
-            Change change = Objects.requireNonNull(job.change);
-            rows.add(new WaitingMessages.Row(change.part, job.dueMs, null, change.message, change.route));
+            JobChange change = Objects.requireNonNull(job.change);
+            rows.add(new WaitingMessages.Row(change.part(), job.dueMs, null, change.message(), change.route()));
         }
         List<Long> seqs = waiting.insert(connection, rows);
         for (int i = 0; i < jobs.size(); i++) {
@@ -215,21 +168,6 @@ public record JobRows(Dialect dialect, WaitingMessages waiting) {
         return dialect.isMySql() ? " ON DUPLICATE KEY UPDATE " : " ON CONFLICT (high, low) DO UPDATE SET ";
     }
 
-    private static @Nullable SentId hash(JdbcTopic topic, @Nullable String name, long keptMs) {
-        return name == null ? null : SentId.of(topic.id(), name, keptMs);
-    }
-
-    /** Returns the rows that may point to a job as its message id, whichever action has stored it. */
-    static List<SentId> messageIds(JdbcTopic topic, String key, String messageId) {
-        if (topic.deduplicationMs() == 0) {
-            return List.of();
-        }
-        return Stream.of(JobRequest.Action.REPLACE, JobRequest.Action.SKIP)
-                .map(action -> JobRequest.identity(action, key, messageId, "", topic.deduplicationMs()))
-                .flatMap(identity -> Stream.ofNullable(hash(topic, identity.message(), 0)))
-                .toList();
-    }
-
     /**
      * If a delayed message is a keyed job, locks it and lets the application reuse its id. Call before deleting it, in
      * the same transaction.
@@ -254,7 +192,7 @@ public record JobRows(Dialect dialect, WaitingMessages waiting) {
             throws SQLException {
         String expire = INSERT + "VALUES (?, ?, 0, -1, 0, '')" + onConflict(dialect)
                 + "until = CASE WHEN tern_sent.pos = ? THEN 0 ELSE tern_sent.until END";
-        for (SentId id : messageIds(topic, key, messageId)) {
+        for (SentId id : JobChange.messageIds(topic, key, messageId)) {
             dialect.update(connection, expire, id.high(), id.low(), seq);
         }
     }
@@ -265,7 +203,7 @@ public record JobRows(Dialect dialect, WaitingMessages waiting) {
         for (var row : dialect.query(connection, select, each -> Map.entry(each.getInt(1), each.getString(2)), seq)) {
             String key = PropertiesJson.read(row.getValue()).get(PropertyNames.JOB_KEY);
             if (key != null && dialect.version() >= 3) {
-                SentId id = keyId(row.getKey(), key);
+                SentId id = JobChange.keyId(row.getKey(), key);
                 String update = "UPDATE tern_sent SET until = GREATEST(until, ?)" + BY_ID + " AND pos = ?";
                 dialect.update(connection, update, untilMs, id.high(), id.low(), seq);
             }

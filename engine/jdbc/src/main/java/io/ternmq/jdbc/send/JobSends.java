@@ -50,7 +50,7 @@ public final class JobSends {
 
     private long heldBytes;
 
-    private record Request(JobRows.Change change, long deadlineMs, CompletableFuture<JobOutcome> result) {
+    private record Request(JobChange change, long deadlineMs, CompletableFuture<JobOutcome> result) {
         long bytes() {
             return REQUEST_BYTES + change.message().sizeBytes();
         }
@@ -66,14 +66,14 @@ public final class JobSends {
                 new SendQueue<>("keyed jobs", session, rows.dialect(), WaitingMessages.BATCH_COUNT_MAX, this::start);
     }
 
-    public CompletableFuture<JobOutcome> submit(JobRows.Change change) {
+    public CompletableFuture<JobOutcome> submit(JobChange change) {
         rows.dialect().requireVersion3("a keyed job");
         var request = new Request(change, clock.nowMs() + LOCK_WAIT_MS, new CompletableFuture<>());
         return queue.add(request, List.of(change.message()), request.result);
     }
 
     /** Runs within the caller's transaction, on the caller's thread. */
-    public JobOutcome join(Connection connection, JobRows.Change change) {
+    public JobOutcome join(Connection connection, JobChange change) {
         rows.dialect().requireVersion3("a keyed job");
         try {
             JobOutcome outcome = rows.join(connection, change).outcome();
@@ -152,11 +152,12 @@ public final class JobSends {
 
     /** Returns false, with nothing changed, if another transaction holds a key, or if the batch must be split. */
     private boolean tryComplete(List<Request> batch) {
-        List<JobRows.Change> changes = batch.stream().map(Request::change).toList();
+        List<JobChange> changes = batch.stream().map(Request::change).toList();
         try {
-            List<JobRows.Result> results =
+            List<JobChange.Result> results =
                     session.callChange("changing a keyed job", connection -> transact(connection, changes));
-            mover.expect(results.stream().mapToLong(JobRows.Result::dueMs).min().orElseThrow());
+            mover.expect(
+                    results.stream().mapToLong(JobChange.Result::dueMs).min().orElseThrow());
             for (int i = 0; i < batch.size(); i++) {
                 batch.get(i).result.complete(results.get(i).outcome());
             }
@@ -168,7 +169,7 @@ public final class JobSends {
         return true;
     }
 
-    private List<JobRows.Result> transact(Connection connection, List<JobRows.Change> changes) throws SQLException {
+    private List<JobChange.Result> transact(Connection connection, List<JobChange> changes) throws SQLException {
         try {
             return SqlTransaction.run(connection, open -> rows.applyAll(open, changes));
         } catch (SQLException e) {
@@ -181,7 +182,7 @@ public final class JobSends {
         }
     }
 
-    private static BusyException locked(JobRows.Change change) {
+    private static BusyException locked(JobChange change) {
         return new BusyException("job key: '" + change.request().key()
                 + "' is held by an open transaction; try again after it ends, or join it");
     }
