@@ -84,7 +84,8 @@ public final class Sites {
     void startStandby(Machine machine) {
         standby = machine;
         machine.setServing(false);
-        target.install(machine, List.of("--standby", store.destination(nameOf(machine)).toString()));
+        target.install(
+                machine, List.of("--standby", store.destination(nameOf(machine)).toString()));
         machine.release();
     }
 
