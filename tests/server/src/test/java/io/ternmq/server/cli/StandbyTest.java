@@ -152,7 +152,7 @@ class StandbyTest {
                 assertThat(old.output()).contains("only the old site has: 2");
                 assertThat(old.run(tail + " --append")).as(old.output()).isZero();
                 assertThat(old.run(tail + " --append")).as(old.output()).isZero();
-                assertThat(old.output()).contains("only the old site has: 0");
+                assertThat(old.output()).contains("only the old site has: 0", "skipped 'orders'");
                 assertThat(bodies(second.server())).containsExactlyInAnyOrder("kept", "new", "newer", "lost");
                 assertThat(mq.cancel("orders", "job-1")).isEqualTo(JobResult.CANCELLED);
 
