@@ -129,6 +129,11 @@ final class ContinuousBackup {
                 if (state.isFenced()) {
                     return CHECK_MS; // the next site continues the rounds
                 }
+                if (gap.isDivergence()) {
+                    state.leaveHistory(history);
+                    writer = null;
+                    LOG.warn("The backups begin a new history, because this log does not continue {}: {}", history, gap.getMessage());
+                }
                 requestBackup.run();
                 throw gap;
             }

@@ -62,6 +62,20 @@ record SiteState(LocalShard shard) {
         });
     }
 
+    /** Begins the next timeline, unless the site has already left the history of this name. */
+    void leaveHistory(String name) {
+        long logId = shard.broker().shard().logId();
+        boolean unused = new LoggedSettings(new ShardAccess(shard.broker())).change(edit -> {
+            var current = new BackupHistory(logId, edit.table().getOrDefault(BackupHistory.RESTORE_ID, ""));
+            boolean isCurrent = current.name().equals(name);
+            if (isCurrent) {
+                edit.requireSpace();
+                edit.put(BackupHistory.RESTORE_ID, BackupHistory.newRestoreId(current.timeline() + 1));
+            }
+            return isCurrent;
+        });
+    }
+
     private static void putLevel(SettingStore.Edit edit, StateKey<StandbyLevel> key, StandbyLevel report) {
         StandbyLevel before = edit.table().get(key);
         if (report.level() <= 0) {

@@ -1,5 +1,6 @@
 package io.ternmq.server.cli;
 
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -121,6 +122,34 @@ class StandbyTest {
             try (var restarted = standby("a")) {
                 assertThat(bodies(restarted.server())).containsExactlyInAnyOrder("one", "two", "three", "four", "five");
             }
+        }
+    }
+
+    @Test
+    void aSiteWhoseDiskWasRolledBackBeginsANewHistory() throws Exception {
+        Path snapshot = folder.resolve("snapshot");
+        try (var second = standby("b")) {
+            try (var first = ServerFixture.start(folder.resolve("a"), continuous())) {
+                awaitBody(second, first, "early");
+            }
+            try (Stream<Path> files = Files.walk(folder.resolve("a"))) {
+                for (Path file : files.toList()) {
+                    Files.copy(file, snapshot.resolve(folder.resolve("a").relativize(file)), COPY_ATTRIBUTES);
+                }
+            }
+            try (var first = ServerFixture.start(folder.resolve("a"), continuous())) {
+                awaitBody(second, first, "late");
+            }
+
+            try (var rolledBack = ServerFixture.start(snapshot, continuous())) {
+                var tern = new ServerCommands(rolledBack.address());
+                DocumentedCluster.patiently().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+                    assertThat(tern.alone("backup", "list", folder.resolve("store").toString())).isZero();
+                    assertThat(tern.out()).containsPattern("[0-9a-f]{16}-2-");
+                });
+            }
+            assertThat(second.promote(" --force")).isFalse();
+            assertThat(bodies(second.server())).containsExactlyInAnyOrder("early", "late");
         }
     }
 
