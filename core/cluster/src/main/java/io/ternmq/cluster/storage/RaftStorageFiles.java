@@ -100,11 +100,10 @@ public final class RaftStorageFiles {
     /** Returns the last index of the newest closed segment that was last written before a time, or -1. */
     public long lastIndexClosedBefore(long timeMs) throws IOException {
         long index = -1;
-        for (LogSegmentPath segment : segments()) {
-            Matcher closed =
-                    CLOSED_SEGMENT.matcher(String.valueOf(segment.getPath().getFileName()));
-            if (closed.matches() && Files.getLastModifiedTime(segment.getPath()).toMillis() < timeMs) {
-                index = Long.parseLong(closed.group(1));
+        for (Path file : files()) {
+            Matcher closed = CLOSED_SEGMENT.matcher(String.valueOf(file.getFileName()));
+            if (closed.matches() && Files.getLastModifiedTime(file).toMillis() < timeMs) {
+                index = Math.max(index, Long.parseLong(closed.group(1)));
             }
         }
         return index;
@@ -205,17 +204,22 @@ public final class RaftStorageFiles {
         return last[0];
     }
 
-    private List<LogSegmentPath> segments() throws IOException {
-        List<LogSegmentPath> segments = new ArrayList<>();
+    private List<Path> files() throws IOException {
         if (!Files.exists(directory)) {
-            return segments;
+            return List.of();
         }
         try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                LogSegmentPath segment = LogSegmentPath.matchLogSegment(file);
-                if (segment != null) {
-                    segments.add(segment);
-                }
+            return files.filter(Files::isRegularFile).toList();
+        }
+    }
+
+    /** Never call it while Ratis runs, because matching deletes an open segment that is still empty. */
+    private List<LogSegmentPath> segments() throws IOException {
+        List<LogSegmentPath> segments = new ArrayList<>();
+        for (Path file : files()) {
+            LogSegmentPath segment = LogSegmentPath.matchLogSegment(file);
+            if (segment != null) {
+                segments.add(segment);
             }
         }
         segments.sort(Comparator.comparing(LogSegmentPath::getStartEnd));
