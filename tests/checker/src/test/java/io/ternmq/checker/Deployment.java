@@ -77,6 +77,11 @@ enum Deployment {
         return this == OUTBOX || this == OUTBOX_MYSQL;
     }
 
+    /** Returns whether it has so many processes that they could starve one that starts. */
+    boolean isCrowded() {
+        return this == GROWTH || setup == Setup.SITES;
+    }
+
     boolean survives(Fault fault) {
         return fault.appliesTo(setup)
                 && switch (fault) {

@@ -65,7 +65,7 @@ final class Run {
         recorder = new Recorder(output, "run");
         reader = new HistoryReader(output);
         testbed = new Testbed(
-                scratch, output, recorder, scenario.jvm(), scenario.disks(), scenario.target() == Deployment.GROWTH);
+                scratch, output, recorder, scenario.jvm(), scenario.disks(), scenario.target().isCrowded());
         outbox = scenario.target()
                 .database()
                 .filter(kind -> scenario.target().hasOutbox())

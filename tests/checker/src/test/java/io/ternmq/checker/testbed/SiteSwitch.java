@@ -210,7 +210,9 @@ public final class SiteSwitch {
 
     /** All machines of the old site must be held down. */
     private void returnAsStandby() {
-        sites.startStandby(old.get(random.nextInt(old.size())));
+        Machine chosen = old.get(random.nextInt(old.size()));
+        old.stream().filter(node -> !node.equals(chosen)).forEach(Machine::wipe);
+        sites.startStandby(chosen);
         sites.awaitStandby();
     }
 
