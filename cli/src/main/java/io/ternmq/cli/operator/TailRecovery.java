@@ -1,8 +1,5 @@
 package io.ternmq.cli.operator;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import io.ternmq.protocol.file.AtomicFile;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.TernMQ;
 import io.ternmq.admin.NameEscaping;
@@ -13,7 +10,10 @@ import io.ternmq.cli.copy.CopyEndpoint;
 import io.ternmq.cli.copy.Keep;
 import io.ternmq.cli.copy.QueueCopy;
 import io.ternmq.cli.copy.TopicAppend;
+import io.ternmq.protocol.file.AtomicFile;
 import io.ternmq.runtime.EngineMQ;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,5 @@
 package io.ternmq.checker;
 
-import java.util.Set;
 import io.ternmq.checker.fault.Fault;
 import io.ternmq.checker.fault.Setup;
 import io.ternmq.checker.testbed.Applications;
@@ -15,6 +14,7 @@ import io.ternmq.checker.workload.Workload;
 import io.ternmq.jdbc.server.DatabaseKind;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 
 /** The targets that a run can name. */
 enum Deployment {

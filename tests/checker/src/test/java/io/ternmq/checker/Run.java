@@ -65,7 +65,12 @@ final class Run {
         recorder = new Recorder(output, "run");
         reader = new HistoryReader(output);
         testbed = new Testbed(
-                scratch, output, recorder, scenario.jvm(), scenario.disks(), scenario.target().isCrowded());
+                scratch,
+                output,
+                recorder,
+                scenario.jvm(),
+                scenario.disks(),
+                scenario.target().isCrowded());
         outbox = scenario.target()
                 .database()
                 .filter(kind -> scenario.target().hasOutbox())

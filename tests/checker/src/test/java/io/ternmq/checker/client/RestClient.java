@@ -106,7 +106,8 @@ public final class RestClient implements AdminClient {
 
     /** A list of messages names no broker if there is only one shard. */
     private static String partition(JsonNode message) {
-        return message.path("broker").asText("broker-a") + "/" + message.path("partition").asInt();
+        return message.path("broker").asText("broker-a") + "/"
+                + message.path("partition").asInt();
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.ternmq.checker.fault;
 
-import static io.ternmq.checker.fault.Setup.SITES;
 import static io.ternmq.checker.fault.Setup.BACKUPS;
 import static io.ternmq.checker.fault.Setup.CLUSTER;
 import static io.ternmq.checker.fault.Setup.DATABASE;
 import static io.ternmq.checker.fault.Setup.FILE;
 import static io.ternmq.checker.fault.Setup.SERVER;
+import static io.ternmq.checker.fault.Setup.SITES;
 
 import io.ternmq.checker.testbed.Procedures;
 import io.ternmq.checker.testbed.Restores;

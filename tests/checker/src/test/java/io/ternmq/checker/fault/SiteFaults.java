@@ -18,7 +18,8 @@ final class SiteFaults {
     }
 
     private static SiteSwitch change(Injection fault, boolean isInterrupted) {
-        String unused = fault.note(fault.target.servers() + " to " + sites(fault).standby());
+        String unused =
+                fault.note(fault.target.servers() + " to " + sites(fault).standby());
         return new SiteSwitch(fault.servers(), fault.random, isInterrupted);
     }
 

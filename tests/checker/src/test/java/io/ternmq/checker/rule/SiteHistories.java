@@ -89,8 +89,9 @@ final class SiteHistories {
                         s -> s.add(Type.IDEMPOTENT_PRODUCER, OK)
                                 .sendDuring("a", t -> t.add(LOST_SITE, OK))
                                 .read("a", "a"),
-                        s -> lost(s.add(Type.IDEMPOTENT_PRODUCER, OK), t -> t.send("a", OK)
-                                        .pass(1))
+                        s -> lost(
+                                        s.add(Type.IDEMPOTENT_PRODUCER, OK),
+                                        t -> t.send("a", OK).pass(1))
                                 .read("a", "a")),
                 row(
                         Rule.COMMITTED_OFFSETS,

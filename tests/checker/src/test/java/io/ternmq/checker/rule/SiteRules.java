@@ -66,28 +66,32 @@ final class SiteRules {
 
     /** A transaction whose records the old site has stored is over at the promotion, so a read has all or none. */
     static Stream<Violation> splitTransactions(History history) {
-        return history.stream(Type.LOST_SITE).flatMap(loss -> history.stream(Type.READ)
-                .filter(read -> read.isOk() && read.value() == 0 && loss.precedes(read))
-                .flatMap(read -> {
-                    Set<String> stored = StorageRules.ids(history.results(read));
-                    return history.ofTopic(Type.TRANSACTIONAL_SEND, read.topic()).stream()
-                            .collect(groupingBy(Operation::key))
-                            .values()
-                            .stream()
-                            .filter(sends -> sends.stream().allMatch(send -> send.endMicros() < loss.endMicros()))
-                            .filter(sends -> sends.stream()
-                                            .map(send -> stored.contains(send.id()))
-                                            .distinct()
-                                            .count()
-                                    > 1)
-                            .map(sends -> Violation.of("the new site has a part of a transaction", sends, read));
-                }));
+        return history.stream(Type.LOST_SITE)
+                .flatMap(loss -> history.stream(Type.READ)
+                        .filter(read -> read.isOk() && read.value() == 0 && loss.precedes(read))
+                        .flatMap(read -> {
+                            Set<String> stored = StorageRules.ids(history.results(read));
+                            return history.ofTopic(Type.TRANSACTIONAL_SEND, read.topic()).stream()
+                                    .collect(groupingBy(Operation::key))
+                                    .values()
+                                    .stream()
+                                    .filter(sends ->
+                                            sends.stream().allMatch(send -> send.endMicros() < loss.endMicros()))
+                                    .filter(sends -> sends.stream()
+                                                    .map(send -> stored.contains(send.id()))
+                                                    .distinct()
+                                                    .count()
+                                            > 1)
+                                    .map(sends ->
+                                            Violation.of("the new site has a part of a transaction", sends, read));
+                        }));
     }
 
     static Stream<Violation> singleSite(History history) {
         return overlappingProbes(history)
                 .filter(probe -> history.stream(Type.STORE_OUTAGE)
-                        .filter(outage -> outage.actor().equals(probe.actor()) && outage.key().isEmpty())
+                        .filter(outage -> outage.actor().equals(probe.actor())
+                                && outage.key().isEmpty())
                         .noneMatch(cut -> cut.overlaps(probe.startMicros() - FENCE_MICROS, probe.endMicros())))
                 .map(probe -> Violation.of("a replaced site acknowledged a send", probe));
     }
@@ -97,21 +101,25 @@ final class SiteRules {
         List<Operation> acknowledged =
                 history.stream(Type.PROBE).filter(Operation::isOk).toList();
         return acknowledged.stream()
-                .filter(probe ->
-                        acknowledged.stream().anyMatch(newer -> newer.value() > probe.value() && newer.precedes(probe)));
+                .filter(probe -> acknowledged.stream()
+                        .anyMatch(newer -> newer.value() > probe.value() && newer.precedes(probe)));
     }
 
     /** Only until a promotion begins, which may fence the site. */
     static Stream<Violation> storeOutages(History history) {
-        return history.stream(Type.STORE_OUTAGE).flatMap(outage -> history.stream(Type.PROBE)
-                .filter(probe -> !probe.isOk() && probe.endMicros() != Operation.NEVER)
-                .filter(probe ->
-                        probe.actor().equals(outage.actor()) && outage.overlaps(probe.startMicros(), probe.endMicros()))
-                .filter(probe -> history.stream(Type.PROBE)
-                        .noneMatch(newer -> newer.value() > probe.value() && newer.startMicros() < probe.endMicros()))
-                .filter(probe -> !new Impact(history, Operation.ANY_SHARD, probe.startMicros(), probe.endMicros())
-                        .isAnyRouteImpaired(probe.machine()))
-                .map(probe -> Violation.of("an outage of the backup destination stopped a send", outage, probe)));
+        return history.stream(Type.STORE_OUTAGE)
+                .flatMap(outage -> history.stream(Type.PROBE)
+                        .filter(probe -> !probe.isOk() && probe.endMicros() != Operation.NEVER)
+                        .filter(probe -> probe.actor().equals(outage.actor())
+                                && outage.overlaps(probe.startMicros(), probe.endMicros()))
+                        .filter(probe -> history.stream(Type.PROBE)
+                                .noneMatch(newer ->
+                                        newer.value() > probe.value() && newer.startMicros() < probe.endMicros()))
+                        .filter(probe -> !new Impact(
+                                        history, Operation.ANY_SHARD, probe.startMicros(), probe.endMicros())
+                                .isAnyRouteImpaired(probe.machine()))
+                        .map(probe ->
+                                Violation.of("an outage of the backup destination stopped a send", outage, probe)));
     }
 
     /** Returns whether the old site may have stored one attempt of the send, and the new site another. */

@@ -1,12 +1,12 @@
 package io.ternmq.checker.testbed;
 
-import java.util.List;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Recorder;
 import io.ternmq.checker.history.Time;
 import io.ternmq.checker.history.Type;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.ternmq.checker.testbed;
 
-import java.util.Map;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Outcome;
 import io.ternmq.checker.history.Recorder;
@@ -8,6 +7,7 @@ import io.ternmq.checker.history.Type;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 
 /** The firewall between the loopback addresses of the machines. Thread-safe. */
 public final class Network {

@@ -84,7 +84,8 @@ public final class ServerTarget implements Target {
             boolean shards,
             boolean archive,
             boolean history,
-            boolean runningBackups, boolean standby) {}
+            boolean runningBackups,
+            boolean standby) {}
 
     /**
      * @param replicas 0 for every node
@@ -275,8 +276,8 @@ public final class ServerTarget implements Target {
         command.addAll(bootstrapFlags.getOrDefault(machine, List.of()));
         Stream.concat(settings.stream(), layoutSettings(machine).stream())
                 .forEach(setting -> command.addAll(List.of("--set", setting)));
-        sites.ifPresent(both -> both.settings(machine, version)
-                .forEach(setting -> command.addAll(List.of("--set", setting))));
+        sites.ifPresent(
+                both -> both.settings(machine, version).forEach(setting -> command.addAll(List.of("--set", setting))));
         if (erasesSoon && version.isOnClassPath()) { // the releases do not know the setting
             command.addAll(List.of("--set", "log.erasure-time=1m"));
         }
@@ -293,7 +294,8 @@ public final class ServerTarget implements Target {
 
     /** They keep naming the initial numbers of shards and replicas. */
     private List<String> layoutSettings(Machine machine) {
-        if (!layout.isCluster() || bootstrapFlags.getOrDefault(machine, List.of()).contains("--standby")) {
+        if (!layout.isCluster()
+                || bootstrapFlags.getOrDefault(machine, List.of()).contains("--standby")) {
             return List.of("server.shards=" + initial.shards());
         }
         List<String> all = new ArrayList<>(List.of(

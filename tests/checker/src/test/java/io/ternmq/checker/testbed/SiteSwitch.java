@@ -68,7 +68,8 @@ public final class SiteSwitch {
         old.forEach(Machine::stop);
         returnAsStandby();
         if (!diverged().isEmpty()) {
-            throw new IllegalStateException("after a planned switch, the old site has set its log aside: " + diverged());
+            throw new IllegalStateException(
+                    "after a planned switch, the old site has set its log aside: " + diverged());
         }
         formCluster();
     }
@@ -150,7 +151,10 @@ public final class SiteSwitch {
                     Duration.ofMillis(10),
                     () -> operator.isDone() || sites.store().fenceCount() > fences);
             next.setCrashPoint(
-                    1 + random.nextInt(PROMOTION_STEPS_PER_SHARD * target.layout().shards()), random.nextBoolean());
+                    1
+                            + random.nextInt(
+                                    PROMOTION_STEPS_PER_SHARD * target.layout().shards()),
+                    random.nextBoolean());
         }
         operator.join();
         next.awaitCrashPoint(Duration.ZERO);
@@ -173,8 +177,8 @@ public final class SiteSwitch {
 
     private boolean read(String topic) {
         String key = "read-" + Time.nowMicros();
-        Recorder.Call call = recorder.invoke(
-                Operation.of("operator", Type.READ).topic(topic).key(key));
+        Recorder.Call call =
+                recorder.invoke(Operation.of("operator", Type.READ).topic(topic).key(key));
         try {
             for (Stored stored : target.restClient(List.of(next)).read(topic)) {
                 recorder.record(Operation.of("operator", Type.STORED)
@@ -225,7 +229,14 @@ public final class SiteSwitch {
         returnAsStandby();
         Machine machine = sites.standby();
         Object[] words = {
-            "standby", "tail", "--data", machine.data(), "--connect", ServerTarget.brokerAddress(next), "--append", "--json"
+            "standby",
+            "tail",
+            "--data",
+            machine.data(),
+            "--connect",
+            ServerTarget.brokerAddress(next),
+            "--append",
+            "--json"
         };
         for (int count = 1 + random.nextInt(2); count > 0; count--) {
             Recorder.Call call = recorder.invoke(Operation.of(machine.name(), Type.TAIL));

@@ -84,12 +84,13 @@ public final class Sites {
     void startStandby(Machine machine) {
         standby = machine;
         machine.setServing(false);
-        target.install(machine, List.of("--standby", store.destination(nameOf(machine)).toString()));
+        target.install(
+                machine, List.of("--standby", store.destination(nameOf(machine)).toString()));
         machine.release();
     }
 
     /** Makes the machines the active site, and takes the clients away from all others. */
-    void activate(List<Machine> machines) {
+    synchronized void activate(List<Machine> machines) {
         if (!nameOf(machines.get(0)).equals(nameOf(target.servers().get(0)))) {
             promotions++;
         }

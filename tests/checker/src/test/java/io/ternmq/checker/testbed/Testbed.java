@@ -1,6 +1,5 @@
 package io.ternmq.checker.testbed;
 
-import java.util.concurrent.CompletableFuture;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Recorder;
 import io.ternmq.checker.history.Time;
@@ -10,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
