@@ -114,7 +114,7 @@ record Scenario(
             return Disks.UNEQUAL;
         }
         if (target.setup == Setup.SITES) {
-            return seed % 3 == 0 ? Disks.SMALL : Disks.USUAL; // then an outage of the store leaves a gap
+            return Disks.USUAL; // an old site keeps two logs
         }
         List<Fault> restoresToATime = List.of(Fault.POINT_IN_TIME_RESTORE, Fault.TOPIC_RECOVERY);
         return needs().archive() && survivable().noneMatch(restoresToATime::contains) ? Disks.SMALL : Disks.USUAL;
