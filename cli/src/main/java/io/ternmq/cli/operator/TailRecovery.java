@@ -76,6 +76,8 @@ public final class TailRecovery implements AutoCloseable {
         Set<String> topics = new TreeSet<>();
         for (String topic : TopicAppend.topics(sources)) {
             if (appended.contains(topic)) {
+                notices.accept("skipped '" + NameEscaping.unescape(topic) + "', to which an earlier command has"
+                        + " appended; to compare it again, delete " + progress);
                 continue;
             }
             TopicAppend append = of(topic);
