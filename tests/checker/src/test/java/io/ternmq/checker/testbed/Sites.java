@@ -90,7 +90,7 @@ public final class Sites {
     }
 
     /** Makes the machines the active site, and takes the clients away from all others. */
-    void activate(List<Machine> machines) {
+    synchronized void activate(List<Machine> machines) {
         if (!nameOf(machines.get(0)).equals(nameOf(target.servers().get(0)))) {
             promotions++;
         }
