@@ -132,7 +132,10 @@ final class ContinuousBackup {
                 if (gap.isDivergence()) {
                     state.leaveHistory(history);
                     writer = null;
-                    LOG.warn("The backups begin a new history, because this log does not continue {}: {}", history, gap.getMessage());
+                    LOG.warn(
+                            "The backups begin a new history, because this log does not continue {}: {}",
+                            history,
+                            gap.getMessage());
                 }
                 requestBackup.run();
                 throw gap;

@@ -144,7 +144,9 @@ class StandbyTest {
             try (var rolledBack = ServerFixture.start(snapshot, continuous())) {
                 var tern = new ServerCommands(rolledBack.address());
                 DocumentedCluster.patiently().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
-                    assertThat(tern.alone("backup", "list", folder.resolve("store").toString())).isZero();
+                    assertThat(tern.alone(
+                                    "backup", "list", folder.resolve("store").toString()))
+                            .isZero();
                     assertThat(tern.out()).containsPattern("[0-9a-f]{16}-2-");
                 });
             }
