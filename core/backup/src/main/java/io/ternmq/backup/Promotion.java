@@ -75,7 +75,7 @@ public final class Promotion {
     /** A fence is final, so a healthy site must not get one from a standby that could not take over. */
     private void requireFollowing(long beginNs) throws IOException {
         while (fencedBy() == null && !standby.isVerifiedSince(beginNs)) {
-            String problem = standby.gap() + standby.failure();
+            String problem = standby.obstacles();
             if (standby.elapsedMs(beginNs) > (problem.isEmpty() ? PATIENCE_MS : SILENCE_MS)) {
                 throw new IOException("not promoted, and nothing has changed: the standby is behind"
                         + (problem.isEmpty() ? "" : " (" + problem + ")"));
@@ -163,8 +163,8 @@ public final class Promotion {
             } else if (standby.isVerifiedSince(silentNs)) {
                 return;
             } else if (quietMs > silenceMs + PATIENCE_MS || !standby.gap().isEmpty()) {
-                requireForce("the first site is fenced, but its last rounds cannot be read (" + standby.gap()
-                        + standby.failure() + ")");
+                requireForce(
+                        "the first site is fenced, but its last rounds cannot be read (" + standby.obstacles() + ")");
             }
             if (waitedMs > TOTAL_MS_MAX) {
                 requireForce("the first site is fenced, but its rounds are still arriving; repeat the command");

@@ -341,9 +341,7 @@ public final class Standby implements AutoCloseable {
     public Status status() {
         long lagMs = elapsedMs(caughtUpNs);
         List<HealthProblem> problems = new ArrayList<>(otherProblems.get());
-        String reason = Stream.of(gap, failure, isSourceFenced ? FENCED : "")
-                .filter(text -> !text.isEmpty())
-                .collect(Collectors.joining("; "));
+        String reason = joined(obstacles(), isSourceFenced ? FENCED : "");
         if (!reason.isEmpty() || lagMs > CHECK_MS) {
             problems.add(ProblemKind.STANDBY_BEHIND.at(
                     "", "the standby is behind: " + (reason.isEmpty() ? "it is still copying" : reason)));
@@ -373,8 +371,13 @@ public final class Standby implements AutoCloseable {
         return gap;
     }
 
-    String failure() {
-        return failure;
+    /** Returns why the standby does not follow; empty if it does. */
+    String obstacles() {
+        return joined(gap, failure);
+    }
+
+    private static String joined(String... reasons) {
+        return Stream.of(reasons).filter(text -> !text.isEmpty()).collect(Collectors.joining("; "));
     }
 
     /** Returns the time since the last round that had new entries. */

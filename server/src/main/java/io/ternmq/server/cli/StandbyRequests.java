@@ -71,10 +71,13 @@ final class StandbyRequests {
 
     /** Returns the standby's response, which is a JSON object. Waits for as long as the standby runs. */
     String call(String action) throws IOException {
-        if (!Files.exists(directory.resolveSibling(DataFormat.FOLLOWING)) || !isListening()) {
-            throw new IOException("no standby runs in "
-                    + directory.toAbsolutePath().resolveSibling("") + " (expected: the --data of a running"
-                    + " 'tern server --standby' that is not promoted yet)");
+        Path data = directory.toAbsolutePath().resolveSibling("");
+        if (!Files.exists(data.resolve(DataFormat.FOLLOWING))) {
+            throw new IOException(data + " is already promoted, or was never a standby (expected: the --data of a"
+                    + " running 'tern server --standby')");
+        }
+        if (!isListening()) {
+            throw new IOException("the standby in " + data + " is not running; start it with 'tern server --standby'");
         }
         String id = UUID.randomUUID().toString().replace("-", "");
         Path response = directory.resolve(RESPONSE + id);
