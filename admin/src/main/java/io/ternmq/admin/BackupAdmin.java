@@ -111,7 +111,9 @@ public interface BackupAdmin {
     @Requires(Role.ADMIN)
     ShardEnd end();
 
-    /** Like {@link #readLog}, without a pin. Fails with the code {@code segment-freed} if the log lacks the position. */
+    /**
+     * Like {@link #readLog}, without a pin. Fails with the code {@code segment-freed} if the log lacks the position.
+     */
     @Requires(Role.ADMIN)
     Entries readEntries(long position, int bytesMax);
 

@@ -12,7 +12,9 @@ import java.nio.file.WatchService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Observes the files that arrive in a backup's directory, and which of a producer's messages they hold. Thread-safe. */
+/**
+ * Observes the files that arrive in a backup's directory, and which of a producer's messages they hold. Thread-safe.
+ */
 final class WatchedStore implements AutoCloseable {
     private static final long WAIT_NS_MAX = TimeUnit.MINUTES.toNanos(5);
 

@@ -24,7 +24,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Finds the messages that a replaced site has stored after its standby's last round, and appends them to the new site. */
+/**
+ * Finds the messages that a replaced site has stored after its standby's last round, and appends them to the new site.
+ */
 public final class TailRecovery implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the rounds of a site, and obeys its fence, for as long as this node leads the metadata shard. Each has a thread,
- * so that a slow upload cannot delay the fence. Both retry without end. Thread-safe.
+ * Writes the rounds of a site, and obeys its fence, for as long as this node leads the metadata shard. Each has a
+ * thread, so that a slow upload cannot delay the fence. Both retry without end. Thread-safe.
  */
 final class ContinuousBackup {
     static final long ROUND_MS = 500;

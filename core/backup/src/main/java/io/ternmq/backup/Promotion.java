@@ -11,8 +11,9 @@ import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether and how a standby becomes a site. It delivers a fence, and then waits for the first site's last round.
- * If that comes, the switch is planned: nothing is lost, and the history continues. Otherwise a new history begins.
+ * Decides whether and how a standby becomes a site. It delivers a fence, and then waits for the first site's last
+ * round. If that comes, the switch is planned: nothing is lost, and the history continues. Otherwise a new history
+ * begins.
  */
 public final class Promotion {
     private static final long FENCE_MS_MAX = 3_000;

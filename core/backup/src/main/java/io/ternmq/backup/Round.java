@@ -20,8 +20,8 @@ import java.util.stream.IntStream;
  *   CRC-32C 4, of everything before it
  * </pre>
  *
- * @param isComplete whether the rounds up to this one reach each part's cut. A backlog takes several rounds, of which only
- *     the last is complete.
+ * @param isComplete whether the rounds up to this one reach each part's cut. A backlog takes several rounds, of which
+ *     only the last is complete.
  * @param parts by shard number
  */
 record Round(boolean isComplete, int dataFormat, String keyFingerprint, List<Part> parts) {

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A restore that never ends: it seeds a data directory from a backup, and applies the rounds that follow. Its thread does
- * all waiting for the feed without this object's monitor, so a hanging feed cannot block a promotion. Thread-safe.
+ * A restore that never ends: it seeds a data directory from a backup, and applies the rounds that follow. Its thread
+ * does all waiting for the feed without this object's monitor, so a hanging feed cannot block a promotion. Thread-safe.
  */
 public final class Standby implements AutoCloseable {
     /** How often the feed's histories are read, and an idle feed is searched for a missing round. */

@@ -25,9 +25,9 @@ import org.agrona.collections.MutableLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A standby's logs, which are open without a writer, so their indexes and checkpoints stay current. With several shards,
- * a round is first stored in the directory, and applied only up to the cuts of a complete round. So the logs are of one
- * moment, also after a crash. Not thread-safe.
+ * A standby's logs, which are open without a writer, so their indexes and checkpoints stay current. With several
+ * shards, a round is first stored in the directory, and applied only up to the cuts of a complete round. So the logs
+ * are of one moment, also after a crash. Not thread-safe.
  */
 final class StandbyCopy implements AutoCloseable {
     private static final String ROUNDS = "rounds";

@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The data directory of a standby. Each change of its layout is first recorded as a {@link Phase}, and is repeated after a
- * crash. Not thread-safe.
+ * The data directory of a standby. Each change of its layout is first recorded as a {@link Phase}, and is repeated
+ * after a crash. Not thread-safe.
  *
  * <pre>
  *   standby.properties     the state; no server or embedded queue opens the directory while it exists

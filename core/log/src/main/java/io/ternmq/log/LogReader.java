@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads published messages from the cache or the segments. It verifies each one's stored position and structure, and
- * the checksum of what comes from a file. Corrupt messages are counted, reported once and skipped. Usable from any engine
- * thread with its own {@link ReadScratch}, but never from an application thread: an interrupt would close the files for
- * all readers.
+ * the checksum of what comes from a file. Corrupt messages are counted, reported once and skipped. Usable from any
+ * engine thread with its own {@link ReadScratch}, but never from an application thread: an interrupt would close the
+ * files for all readers.
  */
 public final class LogReader {
     /**
@@ -72,7 +72,8 @@ public final class LogReader {
     }
 
     /**
-     * Returns whether a queue can probably be read from an offset on without the disk, with {@link ReadScratch#forEventLoop}.
+     * Returns whether a queue can probably be read from an offset on without the disk, with
+     * {@link ReadScratch#forEventLoop}.
      *
      * @param first receives the offset's index entry
      */

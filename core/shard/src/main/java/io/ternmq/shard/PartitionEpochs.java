@@ -63,8 +63,9 @@ public final class PartitionEpochs {
     }
 
     /**
-     * Makes the log's next writer start an epoch, under the conditions of {@link OfflineSettings#put}. Also forgets MQTT's
-     * unreleased packet ids: their release may be lost, and a new message with such an id would pass for a duplicate.
+     * Makes the log's next writer start an epoch, under the conditions of {@link OfflineSettings#put}. Also forgets
+     * MQTT's unreleased packet ids: their release may be lost, and a new message with such an id would pass for a
+     * duplicate.
      *
      * @param hasGaps whether messages before the log's end may be missing too
      */

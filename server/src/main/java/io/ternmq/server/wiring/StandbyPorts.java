@@ -72,7 +72,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The ports of a standby. They serve its health and metrics, and reject everything else with the reason. Each response
- * ends the connection, so that a client tries its next address. Nothing here can reach the data, so nothing needs a login.
+ * ends the connection, so that a client tries its next address. Nothing here can reach the data, so nothing needs a
+ * login.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write only ends a connection that ends anyway
 public final class StandbyPorts implements AutoCloseable {
@@ -271,8 +272,8 @@ public final class StandbyPorts implements AutoCloseable {
     }
 
     /**
-     * Only errors that clients take as fatal can carry a text at this stage, so the reason goes to the log. Clients that
-     * got a list of versions would prefer this connection to the other site's address.
+     * Only errors that clients take as fatal can carry a text at this stage, so the reason goes to the log. Clients
+     * that got a list of versions would prefer this connection to the other site's address.
      */
     private void serveKafka(ChannelPipeline pipeline) {
         var frames = new LengthFieldBasedFrameDecoder(REQUEST_BYTES_MAX, 0, Integer.BYTES, 0, Integer.BYTES);

@@ -13,7 +13,8 @@ import org.agrona.concurrent.NanoClock;
  *   <li>The commit index in requests advances once in each interval, so that the follower applies entries together.
  * </ul>
  *
- * <p>Any thread may call {@link #onConfirmation} and {@link #isDeferred}; the other methods belong to the appender's thread.
+ * <p>Any thread may call {@link #onConfirmation} and {@link #isDeferred}; the other methods belong to the appender's
+ * thread.
  */
 final class AppendPacing {
     static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);

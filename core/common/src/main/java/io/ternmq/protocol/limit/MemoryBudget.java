@@ -145,8 +145,8 @@ public final class MemoryBudget {
     }
 
     /**
-     * Returns how much the cache of one shard's log may take now. The caches live on what the categories leave unused, so
-     * they never cause a rejection.
+     * Returns how much the cache of one shard's log may take now. The caches live on what the categories leave unused,
+     * so they never cause a rejection.
      */
     public long cacheBytes() {
         long bytesMax = Math.min(CACHE_BYTES_MAX, sizeBytes / PERCENT * CACHE_PERCENT);

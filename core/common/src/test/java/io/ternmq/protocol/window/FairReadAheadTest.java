@@ -12,7 +12,9 @@ class FairReadAheadTest {
     private final FairReadAhead readAhead = new FairReadAhead(parked);
     private int freeCount = WINDOW_COUNT;
 
-    /** Delivers and refills, without any acknowledgement, and returns whether a key of 64 equal ones would be parked. */
+    /**
+     * Delivers and refills, without any acknowledgement, and returns whether a key of 64 equal ones would be parked.
+     */
     private boolean parksWhileAcknowledgementsLag() {
         var waiting = new ArrayDeque<FairReadAhead.Backlog>();
         long offset = 0;

@@ -53,7 +53,7 @@ record IdRetention(long retentionMs, long budgetBytes, IntSupplier tableRowsMax)
         return tableRowsMax.getAsInt() / TABLE_ROWS_PER_ID;
     }
 
-    /** Returns how many ids of this one's size any owner may create. The reserve lies beyond that. */
+    /** Returns how many ids of this one's size any owner may create. The reserve is in addition to that. */
     long countMax(String id) {
         return capacity(id) - reserve(id);
     }

@@ -304,8 +304,8 @@ final class QueueViews {
     }
 
     /**
-     * Finds the offset after the last entry before a position. That is usually near the end, so the search goes backwards
-     * from there in doubling steps.
+     * Finds the offset after the last entry before a position. That is usually near the end, so the search goes
+     * backwards from there in doubling steps.
      */
     private long endBefore(RowChunk chunk, int row, long end, long position) {
         long low = Math.min(end, Math.max(chunk.minHint(row), chunk.ascendingFrom(row)));

@@ -96,7 +96,9 @@ public final class LogCache {
         return from;
     }
 
-    /** Fills the buffer from a position of the log. Returns false, with its position unchanged, if any byte is missing. */
+    /**
+     * Fills the buffer from a position of the log. Returns false, with its position unchanged, if any byte is missing.
+     */
     public boolean read(ByteBuffer dst, long position) {
         int length = dst.remaining();
         for (int done = 0; done < length; ) {
@@ -127,8 +129,8 @@ public final class LogCache {
     }
 
     /**
-     * Offers a batch that was read from a file and has passed its checksum. It is cached from its second read on, so that
-     * a backlog with one consumer costs neither a copy nor memory.
+     * Offers a batch that was read from a file and has passed its checksum. It is cached from its second read on, so
+     * that a backlog with one consumer costs neither a copy nor memory.
      *
      * @param batch has the batch from index 0 to its limit
      */

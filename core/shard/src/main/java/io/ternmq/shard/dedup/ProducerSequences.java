@@ -58,8 +58,8 @@ public final class ProducerSequences {
     }
 
     /**
-     * A restore or a failover can lose a producer's latest batches. librdkafka would take the resulting sequence error as
-     * fatal, which is right only for a transaction.
+     * A restore or a failover can lose a producer's latest batches. librdkafka would take the resulting sequence error
+     * as fatal, which is right only for a transaction.
      */
     private static boolean mayHaveLostBatches(Decision decision, ProducerState producer) {
         EpochPage epochs = EpochPage.first(decision.state().table(), producer.topic());

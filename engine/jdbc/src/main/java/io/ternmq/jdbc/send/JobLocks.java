@@ -19,8 +19,8 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * Locks and reads the rows of keyed jobs, for one transaction. The engine's own transaction reads many rows at once, and
- * fails rather than wait long. An application's transaction waits, and uses only plain statements by primary key.
+ * Locks and reads the rows of keyed jobs, for one transaction. The engine's own transaction reads many rows at once,
+ * and fails rather than wait long. An application's transaction waits, and uses only plain statements by primary key.
  */
 sealed interface JobLocks {
     String SENT_COLUMNS = "SELECT s.high, s.low, s.until, s.no, s.pos, s.handle FROM ";
@@ -36,8 +36,8 @@ sealed interface JobLocks {
     List<Row> ids(Collection<SentId> ids) throws SQLException;
 
     /**
-     * Sets the due times of the jobs that still wait. The lock holds a job back until the transaction ends, so a job for
-     * whose sake a send was skipped sees that transaction's changes.
+     * Sets the due times of the jobs that still wait. The lock holds a job back until the transaction ends, so a job
+     * for whose sake a send was skipped sees that transaction's changes.
      */
     void jobs(Collection<Job> jobs) throws SQLException;
 

@@ -45,8 +45,8 @@ public record JobRows(Dialect dialect, WaitingMessages waiting) {
     }
 
     /**
-     * Applies requests in their order, within the engine's own transaction. If another transaction uses one of the keys,
-     * this fails with a lock timeout or a {@link BusyException}.
+     * Applies requests in their order, within the engine's own transaction. If another transaction uses one of the
+     * keys, this fails with a lock timeout or a {@link BusyException}.
      */
     List<Result> applyAll(Connection connection, List<JobChange> changes) throws SQLException {
         return apply(connection, new JobLocks.Batched(dialect, connection), changes);

@@ -100,7 +100,9 @@ final class DeliveryRules {
                 && new Impact(history, ack.shard(), ack.startMicros(), ack.endMicros()).isImpaired(again.machine());
     }
 
-    /** A standby has the groups' progress of the same moment as the messages, so its promotion undoes nothing earlier. */
+    /**
+     * A standby has the groups' progress of the same moment as the messages, so its promotion undoes nothing earlier.
+     */
     static boolean areCommitsLost(History history, Operation first, Operation again) {
         return history.stream(Type.LOST_COMMITS)
                         .anyMatch(failover -> failover.overlaps(first.startMicros(), again.endMicros()))

@@ -127,7 +127,9 @@ final class SiteRules {
         return history.stream(Type.LOST_SITE).anyMatch(loss -> send.overlaps(loss.endMicros(), loss.endMicros()));
     }
 
-    /** Returns whether the step's transaction may have committed only at a lost site, whose tail then has its records. */
+    /**
+     * Returns whether the step's transaction may have committed only at a lost site, whose tail then has its records.
+     */
     static boolean mayBeInTail(History history, Operation step) {
         return history.stream(Type.LOST_SITE)
                 .anyMatch(loss -> history.ofKey(Type.COMMIT, step.key()).stream()

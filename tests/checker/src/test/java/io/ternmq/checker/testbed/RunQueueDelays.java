@@ -11,7 +11,8 @@ import java.util.Objects;
 
 /**
  * How long each thread of some processes has so far been ready to run without getting a CPU, as Linux counts it. A
- * thread that waits for a lock, a timer or a disk adds nothing, so a stall in the product does not look like starvation.
+ * thread that waits for a lock, a timer or a disk adds nothing, so a stall in the product does not look like
+ * starvation.
  */
 record RunQueueDelays(Map<Path, Long> nanosByThread) {
     static RunQueueDelays of(List<ProcessHandle> processes) {

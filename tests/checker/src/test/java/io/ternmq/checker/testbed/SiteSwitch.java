@@ -22,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * One promotion of {@code docs/operate/standby.md}, until the old site is the standby and a first site that was a cluster
- * is one again. Not thread-safe.
+ * One promotion of {@code docs/operate/standby.md}, until the old site is the standby and a first site that was a
+ * cluster is one again. Not thread-safe.
  */
 public final class SiteSwitch {
     /** A promotion reports the newest entry of any shard. A round takes the other shards a little earlier. */

@@ -13,7 +13,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A server in a process of its own, because Spring Boot puts its own versions of Netty and Jackson on this class path. */
+/**
+ * A server in a process of its own, because Spring Boot puts its own versions of Netty and Jackson on this class path.
+ */
 public record ServerProcess(Process process, String address) implements AutoCloseable {
 
     private static final Path TARGET = Path.of("../../../server/target");
