@@ -1,6 +1,7 @@
 package io.ternmq.server.cli;
 
 import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +15,7 @@ import io.ternmq.Message;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.backup.StandbyDirectory;
+import io.ternmq.server.HttpApi;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
 import io.ternmq.shard.SiteFence;
@@ -83,6 +85,35 @@ class StandbyTest {
         assertThat(server.server().isReady()).isFalse();
         assertThat(exchange(server.server().httpPorts().get(0), "GET /health/ready HTTP/1.0\r\n\r\n"))
                 .contains(" 503 ");
+        DocumentedCluster.patiently()
+                .untilAsserted(() -> assertThat(problems(server)).contains("site-fenced"));
+    }
+
+    private static String problems(ServerFixture server) throws IOException, InterruptedException {
+        return new HttpApi(server.server().httpPorts().get(0), "").text("GET", "problems", "");
+    }
+
+    @Test
+    void anOutageOfTheDestinationIsAProblemThatStopsNoSendAndEndsByItself() throws Exception {
+        Path store = folder.resolve("store");
+        try (var second = standby("b");
+                var first = ServerFixture.start(folder.resolve("a"), continuous())) {
+            awaitBody(second, first, "before");
+            Path away = Files.move(store, folder.resolve("away"));
+            Files.createFile(store);
+
+            DocumentedCluster.patiently()
+                    .untilAsserted(() -> assertThat(problems(first)).contains("backup-behind"));
+            Instant unused = send(first, "during");
+
+            Files.delete(store);
+            Files.move(away, store, REPLACE_EXISTING);
+            awaitBody(second, first, "after");
+            DocumentedCluster.patiently()
+                    .untilAsserted(() -> assertThat(problems(first)).doesNotContain("backup-behind"));
+            assertThat(second.promote(" --planned")).isTrue();
+            assertThat(bodies(second.server())).containsExactlyInAnyOrder("before", "during", "after");
+        }
     }
 
     @Test

@@ -156,6 +156,9 @@ class HungDiskTest {
 
     @Test
     void healthAndMetricsRespondWhileWaitingSendsHoldAllMemory() throws Exception {
+        // A full server may close the new connections of the senders' address, so the monitor connects first.
+        var monitor = new HttpApi(http.port(), "");
+        assertThat(monitor.send("GET", "health", "").statusCode()).isEqualTo(200);
         disk.hang(Calls.FSYNCS);
         List<CompletableFuture<?>> waiting = new ArrayList<>();
         for (int bytes : new int[] {100_000, 10_000, 1}) {
@@ -169,9 +172,9 @@ class HungDiskTest {
             assertThat(rejected).isCompletedWithValue(429);
         }
 
-        assertThat(http.send("GET", "health", "").statusCode()).isEqualTo(200);
-        whileTimePasses(() -> assertThat(http.text("GET", "health", "")).contains("writes-stalled"));
-        assertThat(http.text("GET", "/metrics", "")).contains("writes-stalled");
+        assertThat(monitor.send("GET", "health", "").statusCode()).isEqualTo(200);
+        whileTimePasses(() -> assertThat(monitor.text("GET", "health", "")).contains("writes-stalled"));
+        assertThat(monitor.text("GET", "/metrics", "")).contains("writes-stalled");
 
         disk.repair();
         CompletableFuture.allOf(waiting.toArray(CompletableFuture[]::new))
