@@ -343,12 +343,12 @@ public final class StandbyPorts implements AutoCloseable {
         Standby.Status now = status.get();
         return switch (path) {
             case "/metrics" -> response(200, "text/plain; version=0.0.4", metrics(now));
-            case "/health/live" -> health(200, "UP", List.of(), List.of());
+            case "/health/live" -> health(200, "up", List.of(), List.of());
             case "/health/standby" ->
                 now.problems().isEmpty() && now.state().equals("following")
-                        ? health(200, "UP", List.of(), List.of())
-                        : health(503, "DOWN", List.of(now.state()), now.problems());
-            case "/health", "/health/ready", "/api/v1/health" -> health(503, "DOWN", List.of(REASON), now.problems());
+                        ? health(200, "up", List.of(), List.of())
+                        : health(503, "down", List.of(now.state()), now.problems());
+            case "/health", "/health/ready", "/api/v1/health" -> health(503, "down", List.of(REASON), now.problems());
             default ->
                 response(
                         503,
@@ -369,7 +369,11 @@ public final class StandbyPorts implements AutoCloseable {
     private static FullHttpResponse health(
             int code, String status, List<String> reasons, List<HealthProblem> problems) {
         List<Map<String, Object>> kinds = problems.stream()
-                .map(problem -> Map.<String, Object>of("kind", problem.kind(), "severity", problem.severity()))
+                .map(problem -> Map.<String, Object>of(
+                        "kind",
+                        problem.kind(),
+                        "severity",
+                        problem.severity().name().toLowerCase(Locale.ROOT)))
                 .toList();
         return response(
                 code,

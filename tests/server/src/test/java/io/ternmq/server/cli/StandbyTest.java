@@ -313,6 +313,8 @@ class StandbyTest {
 
             assertThat(exchange(port - 3, "GET /metrics HTTP/1.1\r\n\r\n"))
                     .contains("200", "ternmq_standby_problems 1");
+            assertThat(exchange(port - 3, "GET /health/ready HTTP/1.1\r\n\r\n"))
+                    .contains("503", "\"status\":\"down\"", "\"severity\":\"critical\"");
             assertThat(exchange(port - 3, "GET /api/v1/topics HTTP/1.1\r\n\r\n"))
                     .contains("503", "is a standby");
             assertThat(exchange(port - 4, "\u0010\r\0\4MQTT\5\2\0\0\0\0\0")).contains("is a standby");
