@@ -106,6 +106,7 @@ final class HttpContract {
                         dynamicTest("binary fields are sent, found by key, and follow an edit", this::binaryFields),
                         dynamicTest("a binary key selects the partition", this::binaryKeyRouting),
                         dynamicTest("a flag without a value is honoured", this::bareFlag),
+                        dynamicTest("the audit log cannot be deleted", this::auditLogIsKept),
                         dynamicTest("a keyed job is replaced, skipped and cancelled", this::keyedJobs),
                         dynamicTest("a retried delayed send is stored once", this::retriedDelayedSends),
                         dynamicTest("an ordered group gets one key's messages in order", this::orderedGroup),
@@ -349,6 +350,16 @@ final class HttpContract {
     private void bareFlag() throws Exception {
         assertThat(api.get("topics?all&sort=messages&limit=1000").findValuesAsText("name"))
                 .contains(has("cluster") ? "SCHEDULE_TOPIC_XXXX" : "TERN_AUDIT");
+    }
+
+    private void auditLogIsKept() throws Exception {
+        topic("audited", 1);
+
+        HttpResponse<String> response = api.send("DELETE", "topics/TERN_AUDIT", "");
+
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(400);
+        assertThat(response.body()).contains("TERN_AUDIT (expected: one that is not the audit log)");
+        assertThat(api.text("GET", "audit?text=audited", "")).contains("audited");
     }
 
     private void orderedGroup() throws Exception {

@@ -90,10 +90,14 @@ public final class StateCommands {
         });
     }
 
-    /** @throws RejectedException for a system topic */
+    /** @throws RejectedException for a system topic or the audit log */
     public static void requireDeletable(String topic) {
         if (Names.isSystemTopic(topic)) {
             throw new RejectedException(ErrorCode.ILLEGAL, "topic: " + topic + " (expected: a non-system topic)");
+        }
+        if (topic.equals(Names.AUDIT_TOPIC)) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL, "topic: " + topic + " (expected: one that is not the audit log)");
         }
     }
 

@@ -200,6 +200,9 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
 
     @Override
     public boolean remove(String name) {
+        if (name.equals(AuditAdmin.TOPIC)) {
+            throw AdminException.invalid("topic: " + name + " (expected: one that is not the audit log)");
+        }
         if (context.catalog().find(name).isEmpty()) {
             return false;
         }
