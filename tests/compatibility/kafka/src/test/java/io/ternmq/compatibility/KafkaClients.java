@@ -56,7 +56,8 @@ record KafkaClients(String address) {
 
     List<ConsumerRecord<String, String>> readAll(String topic, String isolation) {
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
-        try (var consumer = consumer("allow.auto.create.topics", "false", "isolation.level", isolation)) {
+        try (var consumer = consumer(
+                "allow.auto.create.topics", "false", "isolation.level", isolation, "max.poll.records", "1000000")) {
             var partitions = consumer.partitionsFor(topic).stream()
                     .map(partition -> new TopicPartition(topic, partition.partition()))
                     .toList();
