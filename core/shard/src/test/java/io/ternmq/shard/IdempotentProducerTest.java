@@ -174,20 +174,21 @@ class IdempotentProducerTest {
 
     @Test
     void aFullTableRejectsOnlyTheBatchesThatNeedMoreMemory() {
+        MemoryAccount memory = shard.withBudget(4_000_000).shard().memory();
         send(1, 0, 0, "a");
         send(1, 0, 1, "b");
         send(2, 0, 0, "c");
-        MemoryAccount memory = shard.shard().memory();
+        LongStream.range(3, 1_000).forEach(producer -> send(producer, 0, 0, "other"));
         memory.charge(MemoryUse.TRANSACTIONS, memory.availableBytes(MemoryUse.TRANSACTIONS));
 
-        assertThat(send(1, 0, 2, "d")).isEqualTo(3L);
+        assertThat(send(1, 0, 2, "d")).isEqualTo(1_000L);
         assertThat(send(2, 0, 0, "repeated")).isEqualTo(2L);
         assertThat(send(2, 0, 1, "e")).isEqualTo(ErrorCode.BUSY);
     }
 
     @Test
     void producersLeaveMemoryForDeduplicationAndTransactions() {
-        MemoryAccount memory = shard.shard().memory();
+        MemoryAccount memory = shard.withBudget(4_000_000).shard().memory();
         memory.charge(MemoryUse.TRANSACTIONS, memory.availableBytes(MemoryUse.TRANSACTIONS) - 50_000);
 
         List<Object> results = LongStream.range(0, 1_200)

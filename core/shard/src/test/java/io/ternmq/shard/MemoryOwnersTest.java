@@ -34,7 +34,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class MemoryOwnersTest {
     private static final int FREE_BYTES = 100_000;
 
-    private final ShardFixture shard = new ShardFixture(new FaultyDisk(1)::root, LogSettings.defaults());
+    private final ShardFixture shard =
+            new ShardFixture(new FaultyDisk(1)::root, LogSettings.defaults()).withBudget(4_000_000);
     private final MemoryAccount memory = shard.shard().memory();
     private long nextId;
 
@@ -110,6 +111,18 @@ class MemoryOwnersTest {
         assertThat(LimitRules.check(List.of(memory.limits())))
                 .singleElement()
                 .satisfies(problem -> assertThat(problem.detail()).contains("greedy"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(State.class)
+    void smallOwnersGoOnWhenAnotherCategoryTakesWhatTheLargestHasLeft(State flood) {
+        int unused = fill(flood, "greedy");
+        memory.charge(MemoryUse.CONNECTIONS, memory.availableWithHeadroom(MemoryUse.CONNECTIONS));
+
+        for (State state : State.values()) {
+            assertThat(add(state, "modest").stored).as("%s", state).isTrue();
+        }
+        assertThat(add(flood, "greedy").stored).isFalse();
     }
 
     @Test

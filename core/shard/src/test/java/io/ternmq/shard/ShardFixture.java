@@ -19,6 +19,7 @@ import io.ternmq.log.recovery.RecoveryReport;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.protocol.attribute.TopicRetention;
+import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageFields;
@@ -96,6 +97,7 @@ final class ShardFixture implements AutoCloseable {
     private Flush flush = Flush.SYNC;
     private TransactionSettings transactions = TransactionSettings.DEFAULT;
     private int openMessagesMax = 100_000;
+    private long budgetBytes;
     private @Nullable RecentSends recentSends;
     private @Nullable Followers followers;
     private Shard shard;
@@ -237,6 +239,7 @@ final class ShardFixture implements AutoCloseable {
         ShardSettings shardSettings = ShardSettings.of(settings, flush)
                 .withTransactions(transactions)
                 .withOpenMessagesMax(openMessagesMax)
+                .withMemory(budgetBytes == 0 ? MemoryBudget.ofHeap() : new MemoryBudget(budgetBytes))
                 .withInitialLevel(initialLevel);
         try {
             Events listener = new Events();
@@ -254,6 +257,13 @@ final class ShardFixture implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Restarts the shard with a memory budget of this size. */
+    ShardFixture withBudget(long bytes) {
+        budgetBytes = bytes;
+        restart();
+        return this;
     }
 
     void restart() {

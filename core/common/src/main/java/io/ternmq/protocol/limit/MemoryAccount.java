@@ -35,6 +35,7 @@ public final class MemoryAccount implements AutoCloseable {
     private final EpochClock clock;
     private final Limits limits;
     private final RateLimitedLog warnings;
+    private final Overdraft overdraft = new Overdraft();
     private final AtomicLongArray charged = new AtomicLongArray(MemoryUse.values().length);
     private final AtomicLongArray nextLogMs = new AtomicLongArray(MemoryUse.values().length);
 
@@ -111,6 +112,15 @@ public final class MemoryAccount implements AutoCloseable {
     /** Like {@link #hasHeadroom}, but the largest owners of a full category are rejected. */
     public boolean admitsToHeadroom(MemoryUse use, Owner owner, long bytes) {
         return bytes <= 0 || budget.admits(use, owner, bytes, true);
+    }
+
+    /**
+     * Returns whether a topic or group with {@code ownedBytes} of the shard's {@link MemoryUse#TRANSACTIONS} may take
+     * {@code bytes} more. The largest is rejected before the category is full. Shard thread only.
+     */
+    public boolean hasShare(long ownedBytes, long bytes) {
+        MemoryUse use = MemoryUse.TRANSACTIONS;
+        return overdraft.admits(budget, ownBytes(use), freeBytes(use), ownedBytes, bytes);
     }
 
     /** Records that the owner no longer has bytes that were admitted. It does not change the charge. */

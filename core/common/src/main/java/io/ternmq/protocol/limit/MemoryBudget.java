@@ -38,8 +38,8 @@ public final class MemoryBudget {
     private static final int OWNERS_RESERVE_PERCENT = 3;
 
     /**
-     * A large request or response cannot be split, and may overdraw the budget for some seconds. An owner with at most
-     * this part of that reserve is admitted even then.
+     * Another category may have taken the headroom, and a large request or response may overdraw the budget for some
+     * seconds. An owner with at most this part of that reserve is admitted even then.
      */
     private static final int VERY_SMALL_PART = 8;
 
@@ -183,8 +183,14 @@ public final class MemoryBudget {
         return new Limit.Use(usedBytes, usedBytes + freeBytes, owners(use).largest());
     }
 
-    private long excessBytes(MemoryUse use) {
-        return Math.max(0, usedBytes(use) - reservedBytes(use));
+    /** Returns the most that an owner may have to use an {@link Overdraft}. */
+    long verySmallBytes() {
+        return sizeBytes / PERCENT * OWNERS_RESERVE_PERCENT / VERY_SMALL_PART;
+    }
+
+    /** Returns the size of an {@link Overdraft} in one shard. */
+    long overdraftBytes() {
+        return sizeBytes / PERCENT * OWNERS_RESERVE_PERCENT / 2 / shardCount();
     }
 
     Owners owners(MemoryUse use) {
@@ -209,9 +215,9 @@ public final class MemoryBudget {
         if (bytes > freeBytes
                 && counted.takenBy(owner) + bytes <= verySmallBytes
                 && counted.takenByAllUpTo(verySmallBytes) <= reserveBytes / 2) {
-            // What is stored stays after the overdraft, so it is admitted only by as much as those two have overdrawn.
-            long overdrawnBytes = excessBytes(MemoryUse.DELIVERIES) + excessBytes(MemoryUse.REQUESTS);
-            spareBytes = use == MemoryUse.METADATA ? Math.min(reserveBytes, spareBytes + overdrawnBytes) : reserveBytes;
+            // What is stored stays after the overdraft, so it must fit once the other categories have shrunk again.
+            long aloneBytes = reservedBytes(use) + sizeBytes / PERCENT * SHARED_PERCENT + reserveBytes - usedBytes;
+            spareBytes = use == MemoryUse.METADATA ? Math.min(reserveBytes, aloneBytes) : reserveBytes;
         }
         return counted.admits(owner, bytes, usedBytes, freeBytes, spareBytes, reserveBytes);
     }

@@ -7,6 +7,7 @@ import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.LimitRules;
 import io.ternmq.admin.problem.Limits;
 import io.ternmq.protocol.message.HostAddress;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.function.IntFunction;
@@ -133,6 +134,43 @@ class OwnersTest {
                 .isTrue();
         assertThat(memory.tryCharge(MemoryUse.WAITING, client(1, "poller"), 1_000))
                 .isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "BORROWED", mode = EnumSource.Mode.EXCLUDE)
+    void aCategoryInTheHeadroomDoesNotRejectTheSmallOwnersOfAnother(MemoryUse full) {
+        for (MemoryUse other : EnumSet.complementOf(EnumSet.of(full, MemoryUse.BORROWED))) {
+            MemoryAccount memory = new MemoryBudget(10_000_000).open(() -> 0);
+            fill(memory, full, client(1, "greedy"));
+            memory.charge(other, memory.availableWithHeadroom(other));
+
+            assertThat(memory.tryCharge(full, client(2, "small"), 1_000))
+                    .as("beside %s", other)
+                    .isTrue();
+            assertThat(memory.tryCharge(full, client(1, "greedy"), 1_000)).isFalse();
+        }
+    }
+
+    @Test
+    void smallOwnersStoreNoMoreBesideAFullCategoryThanAlone() {
+        long storedBytes = 4_700_000;
+        for (int restart = 0; restart < 10; restart++) {
+            MemoryAccount memory = new MemoryBudget(10_000_000).open(() -> 0);
+            memory.charge(MemoryUse.METADATA, storedBytes);
+            memory.charge(MemoryUse.LEASES, 1_000_000);
+            for (int host = 1; host < 100; host++) {
+                fill(memory, MemoryUse.METADATA, client(host, "small"));
+            }
+            storedBytes = memory.budget().usedBytes(MemoryUse.METADATA);
+        }
+
+        assertThat(storedBytes).isBetween(4_900_000L, 5_000_000L);
+    }
+
+    private static void fill(MemoryAccount memory, MemoryUse use, Owner owner) {
+        while (memory.admits(use, owner, 1_000)) {
+            memory.charge(use, 1_000);
+        }
     }
 
     @Test

@@ -5,7 +5,6 @@ import io.ternmq.log.append.CommandLimits;
 import io.ternmq.log.index.MovedMarker;
 import io.ternmq.log.index.Removal;
 import io.ternmq.protocol.batch.BatchSummary;
-import io.ternmq.protocol.limit.FairShare;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.limit.Owner;
@@ -106,13 +105,14 @@ public interface Decision {
     }
 
     /**
-     * Like {@link #requireMemory}, but rejects a large owner before the category is full, so that the others can go on.
+     * Like {@link #requireMemory} for {@link MemoryUse#TRANSACTIONS}, but rejects a large owner before the category is
+     * full, so that the others can go on.
      *
      * @param owner the topic or group that has {@code ownedBytes} of this kind of state
      */
-    default void requireShare(MemoryUse use, long bytes, String owner, long ownedBytes) {
-        if (!memory().hasCapacity(use, bytes) || FairShare.isExceeded(ownedBytes, memory().freeBytes(use))) {
-            throw RejectedException.overShare(memory(), use, owner, ownedBytes);
+    default void requireShare(long bytes, String owner, long ownedBytes) {
+        if (!memory().hasShare(ownedBytes, bytes)) {
+            throw RejectedException.overShare(memory(), MemoryUse.TRANSACTIONS, owner, ownedBytes);
         }
     }
 

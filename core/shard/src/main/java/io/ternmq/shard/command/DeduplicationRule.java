@@ -3,7 +3,6 @@ package io.ternmq.shard.command;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.limit.FairShare;
-import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.request.ErrorCode;
@@ -110,7 +109,6 @@ public final class DeduplicationRule implements DuplicateDetectingRule {
             decision.state().expireDeduplicationIds(decision.nowMs());
         }
         decision.requireShare(
-                MemoryUse.TRANSACTIONS,
                 (long) HeapBytes.DEDUPLICATION_ID * ids.length,
                 topic.name(),
                 (long) HeapBytes.DEDUPLICATION_ID * known.count(topic.name()));

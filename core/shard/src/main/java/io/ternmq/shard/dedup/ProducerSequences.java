@@ -1,9 +1,9 @@
 package io.ternmq.shard.dedup;
 
 import io.ternmq.admin.problem.LimitKind;
-import io.ternmq.protocol.limit.FairShare;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Overdraft;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProducerSequence;
@@ -27,6 +27,7 @@ public final class ProducerSequences {
     public static final long IDLE_MS_MIN = TimeUnit.MINUTES.toMillis(15);
 
     final BatchOrder order = new BatchOrder();
+    private final Overdraft overdraft = new Overdraft();
 
     /**
      * Returns the stored batch that this one repeats, or null if it is the producer's next one.
@@ -114,9 +115,10 @@ public final class ProducerSequences {
         return true;
     }
 
-    private static boolean hasShare(MemoryAccount memory, ProducerTable producers, String topic, long growthBytes) {
+    private boolean hasShare(MemoryAccount memory, ProducerTable producers, String topic, long growthBytes) {
         long freeBytes = memory.freeBytes(MemoryUse.TRANSACTIONS) - spareBytes(producers);
-        return growthBytes <= freeBytes && !FairShare.isExceeded(producers.heapBytes(topic), freeBytes);
+        return overdraft.admits(
+                memory.budget(), producers.heapBytes(), freeBytes, producers.heapBytes(topic), growthBytes);
     }
 
     /** Drops the state of the producers that were already idle for too long at the given time. */

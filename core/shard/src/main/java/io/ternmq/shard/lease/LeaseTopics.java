@@ -4,6 +4,7 @@ import io.ternmq.log.CommitLog;
 import io.ternmq.log.index.Holes;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Overdraft;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.receive.LeaseStatus;
@@ -56,6 +57,7 @@ final class LeaseTopics {
     private final QueueClaims claims;
     private final InFlightLimit inFlight;
     private final OrderBarriers barriers;
+    private final Overdraft overdraft = new Overdraft();
     private volatile LongPredicate recent = position -> true;
     private final Map<String, Map<String, TopicLeases>> groups = new HashMap<>();
     private final Int2ObjectHashMap<List<TopicLeases>> byQueueNo = new Int2ObjectHashMap<>();
@@ -115,11 +117,13 @@ final class LeaseTopics {
         if (missingCount > 0) {
             long bytes = (long) QUEUE_BYTES * missingCount + QueueClaims.growthBytes(lastQueueId);
             decision.requireMemory(MemoryUse.LEASES, bytes + IN_FLIGHT_RESERVE_BYTES);
+            decision.memory().disown(MemoryUse.LEASES, decision.owner(), IN_FLIGHT_RESERVE_BYTES);
             decision.requireHeadroom(
                     MemoryUse.METADATA,
                     decision.state().progress().growthBytes(request.group(), request.topic(), lastQueueId));
         }
-        inFlight.limitBy(decision.memory().availableWithHeadroom(MemoryUse.LEASES));
+        long freeBytes = decision.memory().availableWithHeadroom(MemoryUse.LEASES);
+        inFlight.limitBy(overdraft.availableBytes(decision.memory().budget(), heapBytes(), freeBytes));
     }
 
     /** Returns the lease state of each group that consumes the queue. */

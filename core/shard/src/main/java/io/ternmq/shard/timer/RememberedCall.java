@@ -2,7 +2,6 @@ package io.ternmq.shard.timer;
 
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.limit.FairShare;
-import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.JobOutcome;
@@ -87,10 +86,6 @@ final class RememberedCall {
                             + " of them for this topic (expected: at most " + ENTRIES_MAX
                             + ", with room for other topics; cancel jobs or increase the heap)");
         }
-        decision.requireShare(
-                MemoryUse.TRANSACTIONS,
-                (long) JobTable.ENTRY_BYTES * added,
-                topic,
-                (long) JobTable.ENTRY_BYTES * owned);
+        decision.requireShare((long) JobTable.ENTRY_BYTES * added, topic, (long) JobTable.ENTRY_BYTES * owned);
     }
 }

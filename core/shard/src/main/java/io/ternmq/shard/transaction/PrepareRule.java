@@ -2,7 +2,6 @@ package io.ternmq.shard.transaction;
 
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.limit.FairShare;
-import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.Command;
@@ -28,8 +27,7 @@ final class PrepareRule implements AppendRule {
     public boolean admits(Command command, Decision decision) {
         int count = decision.state().halfMessages().count();
         long ownCount = decision.state().halfMessages().count(producerGroup);
-        decision.requireShare(
-                MemoryUse.TRANSACTIONS, HeapBytes.HALF_MESSAGE, producerGroup, ownCount * HeapBytes.HALF_MESSAGE);
+        decision.requireShare(HeapBytes.HALF_MESSAGE, producerGroup, ownCount * HeapBytes.HALF_MESSAGE);
         boolean hasRoom = count < pendingMax && !FairShare.isExceeded(ownCount, (long) pendingMax - count);
         if (!hasRoom) {
             decision.memory().limits().hit(LimitKind.PENDING_TRANSACTIONS, producerGroup);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -92,13 +93,21 @@ class BystanderTest {
         }
     }
 
-    /** The groups leave so little memory that routing pauses before any subscriber's window is full. */
+    /** The second neighbour takes the memory that the first had to leave to the bystanders. */
     @Tag("soak")
-    @Test
-    void stoppedSubscribersBesideAFullBudget() throws Exception {
-        List<Neighbour> pair = List.of(named("remoting groups"), named("MQTT subscribers with QoS 0 that never read"));
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "remoting groups | MQTT subscribers with QoS 0 that never read",
+                "Kafka's committed offsets | groups that never acknowledge",
+                "deduplication ids | HTTP connections",
+                "idempotent Kafka producers | deduplication ids",
+                "groups that never acknowledge | half of a Kafka request"
+            })
+    void twoNeighboursInOneBudget(String first, String second) throws Exception {
         try (Testbed testbed = Testbed.server(folder)) {
-            check(testbed, pair, new Random(0));
+            check(testbed, List.of(named(first), named(second)), new Random(0));
         }
     }
 
