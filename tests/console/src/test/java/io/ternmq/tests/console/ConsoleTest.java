@@ -63,11 +63,10 @@ class ConsoleTest extends ConsoleScenarios {
             page.sees("Saved weighing");
 
             page.go(console.page("clients"));
-            page.sees("scale-7");
-            assertThat(page.eval(
+            await().atMost(Duration.ofSeconds(WAIT_S_MAX))
+                    .until(() -> page.eval(
                                     "[...document.querySelectorAll('tr')].some(row => /producer.*scale-7/.test(row.textContent))")
-                            .asBoolean())
-                    .isTrue();
+                            .asBoolean());
         }
     }
 
