@@ -390,12 +390,18 @@ final class PartitionCursor {
         for (UnackedMessage each : window()) {
             if (each.isUnfiltered && isDue(each, nowMs)) {
                 boolean isWanted = wanted.test(each.row);
+                boolean hasWaited = each.isForOthers;
                 each.isForOthers = !isWanted && wantedElsewhere.test(each.row);
-                each.isUnfiltered = each.isForOthers;
-                if (!isWanted && !each.isForOthers) {
-                    remove(each);
-                } else {
+                if (isWanted || each.isForOthers) {
+                    each.isUnfiltered = each.isForOthers;
                     updateStatus(each, nowMs);
+                } else if (hasWaited && !each.lane.isEmpty()) { // its lane may have opened while it waited
+                    each.route = UnackedMessage.Route.UNDECIDED;
+                    needsRouting = true;
+                    updateStatus(each, nowMs);
+                } else {
+                    each.isUnfiltered = false;
+                    remove(each);
                 }
             }
             mayHoldUnfiltered |= each.isUnfiltered;

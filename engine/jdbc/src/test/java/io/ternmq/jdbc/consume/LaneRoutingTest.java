@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
 
 /** Simulates one partition with an ordered base and an ordered lane. A map stands for the table of offers. */
 class LaneRoutingTest {
@@ -61,6 +62,30 @@ class LaneRoutingTest {
 
         assertThat(cursor.committed()).isEqualTo(MESSAGES);
         assertThat(byOrderingGroup(handled)).isEqualTo(byOrderingGroup(log));
+    }
+
+    @Test
+    void aMessageThatWaitedForAnotherFilterGoesToALaneThatHasOpenedMeanwhile() {
+        cursor = new PartitionCursor(new ClaimCheckpoint(1, 1, 1, 0, 0, ""), 0, 1, nowMs);
+        cursor.read(0, List.of(new MessageRow(0, "id", 0, 0, Map.of(PropertyNames.LANE, "blue"), new byte[1])));
+        Optional.ofNullable(cursor.nextCheckpoint(nowMs, 0)).ifPresent(cursor::onCheckpointed);
+        cursor.setWantedElsewhere(row -> true);
+        assertThat(receiveNothingAndRoute(Map.of())).isEmpty();
+        assertThat(receiveNothingAndRoute(Map.of())).isEmpty();
+
+        cursor.setWantedElsewhere(row -> false);
+
+        assertThat(receiveNothingAndRoute(Map.of("blue", false)))
+                .extracting(Offer::lane)
+                .containsExactly("blue");
+    }
+
+    private List<Offer> receiveNothingAndRoute(Map<String, Boolean> open) {
+        assertThat(cursor.receive(1, nowMs, LEASE_MS, row -> false, PartitionCursor.UNORDERED))
+                .isEmpty();
+        var routing = new LaneRouting(open, row -> "", List.of(), nowMs);
+        routing.route(cursor, cursor.window());
+        return routing.added;
     }
 
     private static Map<String, List<Long>> byOrderingGroup(List<MessageRow> rows) {
