@@ -119,6 +119,30 @@ class TopicRetentionTest {
     }
 
     @Test
+    void anUnconsumedRetryIsKeptAsLongAsTheTopicsOfItsGroupKeepMessages() {
+        String retries = Names.retryTopic("billing");
+        String time = 10 * RetentionSimulation.SERVER_MS + "ms";
+        shard.ask(ShardFixture.put("orders", 1, Map.of("retention.time", time)));
+        shard.topic("plain", 1);
+        shard.topic(retries, 1);
+        shard.send(retries, "consumed");
+        shard.send(retries, "unconsumed");
+        commit("billing", "orders", 0);
+        commit("billing", retries, 1);
+
+        for (int i = 0; i < 8; i++) {
+            fill("plain", 100);
+            shard.run(RetentionSimulation.SERVER_MS / 2);
+        }
+        shard.restart();
+        shard.run(MINUTE_MS);
+        assertThat(shard.read(retries)).containsExactly("unconsumed");
+
+        shard.run(7 * RetentionSimulation.SERVER_MS);
+        assertThat(shard.read(retries)).isEmpty();
+    }
+
+    @Test
     void aLogWithoutTheAttributesGetsNoNewRecordsAndKeepsItsLastSegment() {
         shard.topic("plain", 1);
         fill("plain", 3);

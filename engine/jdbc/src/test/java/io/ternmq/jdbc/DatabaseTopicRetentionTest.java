@@ -3,11 +3,14 @@ package io.ternmq.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.AllocationStrategies;
 import io.ternmq.Message;
 import io.ternmq.MessageSelection;
 import io.ternmq.Producer;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
+import io.ternmq.RetryLaterException;
+import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
 import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.jdbc.retention.ExpiredRows;
@@ -28,6 +31,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -200,6 +204,49 @@ class DatabaseTopicRetentionTest {
             mq.admin().deleteGroup("billing");
             enforce(retention);
             assertThat(stored(mq, "orders")).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POSTGRESQL", "MARIADB"})
+    void anUnconsumedRetryIsKeptAsLongAsItsTopicKeepsMessages(DatabaseKind kind) {
+        String url = DatabaseServer.shared(kind).url();
+        dialect = kind.isPostgres() ? new PostgresDialect("copied_", 3) : MySqlDialect.of("copied_", 3);
+        try (TernMQ mq = TernMQ.at(url).set("prefix", "copied_").open();
+                Session opened = Sessions.dedicated(
+                        "retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
+            session = opened;
+            mq.admin().putTopic("orders", 1, Map.of("retention.time", "consumed"));
+            mq.producer()
+                    .timeout(Duration.ofMinutes(1))
+                    .open()
+                    .send(Message.to("orders").body("failing"));
+            var attempts = new AtomicInteger();
+            try (Subscription billing = mq.consumer("billing")
+                    .allocate(AllocationStrategies.average())
+                    .on("orders", order -> {
+                        attempts.incrementAndGet();
+                        throw new RetryLaterException(Duration.ofSeconds(2));
+                    })
+                    .start()) {
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() -> attempts.get() > 0 && billing.lag().messages() == 0);
+            }
+            await().atMost(Duration.ofMinutes(1)).until(() -> rows("%RETRY%billing") > 0);
+
+            var retention = new JdbcRetention(dialect, "test", KEPT, false, System::nanoTime);
+            await().atMost(Duration.ofMinutes(1)).until(() -> {
+                enforce(retention);
+                return number("SELECT min(number) FROM tern_logs") > 0;
+            });
+            assertThat(rows("orders")).isZero();
+            assertThat(rows("%RETRY%billing")).isOne();
+
+            mq.admin().putTopic("orders", 1, Map.of("retention.time", "1s"));
+            await().atMost(Duration.ofMinutes(1)).until(() -> {
+                enforce(retention);
+                return rows("%RETRY%billing") == 0;
+            });
         }
     }
 

@@ -376,7 +376,7 @@ public final class Expiry {
 
         surveyedStart = log.startPosition();
         surveyedEnd = log.committedPosition();
-        survey = new Survey(List.copyOf(current.values()), rules(decision.nowMs(), server), source);
+        survey = new Survey(List.copyOf(current.values()), rules(decision, server), source);
         log.wakeBackground();
     }
 
@@ -431,7 +431,8 @@ public final class Expiry {
      * Returns the retention limits for one pass over all queues. In a topic without its own retention time, a message
      * expires no earlier than its segment would under the server's retention time.
      */
-    private Survey.Rules rules(long nowMs, LogSettings.RetentionPolicy server) {
+    private Survey.Rules rules(Decision decision, LogSettings.RetentionPolicy server) {
+        long nowMs = decision.nowMs();
         LongUnaryOperator ageMs = agesAt.apply(nowMs);
         long segmentMs = log.segmentExpiryMs(timeMs -> ageMs.applyAsLong(timeMs) > server.ageMs());
         long stepMs = Math.max(1, server.ageMs() / SERVER_TIME_STEPS);
@@ -439,7 +440,14 @@ public final class Expiry {
                 && ageMs.applyAsLong(storedMs) > server.ageMs()
                 && ageMs.applyAsLong(storedMs - storedMs % stepMs + stepMs - 1) > server.ageMs();
         return new Survey.Rules(
-                nowMs, ageMs, isExpired, held, mayHold() ? retried.find(nowMs) : Map.of(), server, segmentBytes / 4);
+                nowMs,
+                ageMs,
+                isExpired,
+                held,
+                mayHold() ? retried.find(nowMs) : Map.of(),
+                mayHold() ? UnconsumedRetries.find(decision, tallies) : Map.of(),
+                server,
+                segmentBytes / 4);
     }
 
     /**

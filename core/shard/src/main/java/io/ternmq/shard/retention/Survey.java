@@ -58,6 +58,7 @@ final class Survey {
      * @param ageMs maps a store time to its age
      * @param isExpiredByServer tests whether a store time has expired under the server's retention time
      * @param retried by queue number, the offset from which no time limit applies
+     * @param unconsumedRetries by queue number
      * @param slackBytes by how much the server's size limit may be exceeded, so that it is enforced in large steps
      */
     record Rules(
@@ -66,6 +67,7 @@ final class Survey {
             LongPredicate isExpiredByServer,
             HeldTopics held,
             Map<Integer, Long> retried,
+            Map<Integer, UnconsumedRetries> unconsumedRetries,
             LogSettings.RetentionPolicy server,
             long slackBytes) {}
 
@@ -147,10 +149,21 @@ final class Survey {
             dropEnd = hasTimeLimit
                     ? Math.min(
                             queue.expiredEnd(isExpired(topic.topic().name(), retention), source),
-                            rules.retried().getOrDefault(topic.topic().queueNo(nextQueueId), Long.MAX_VALUE))
+                            firstRetried(queue, topic.topic().queueNo(nextQueueId)))
                     : topic.consumed(nextQueueId);
         }
         return queue.drop(dropEnd, retention.bytes(), source);
+    }
+
+    /** Returns the offset from which the queue's time limit does not apply. */
+    private long firstRetried(QueueTally queue, int queueNo) {
+        long held = rules.retried().getOrDefault(queueNo, Long.MAX_VALUE);
+        UnconsumedRetries retries = rules.unconsumedRetries().get(queueNo);
+        if (retries == null) {
+            return held;
+        }
+        long expiredEnd = queue.expiredEnd(storedMs -> rules.ageMs().applyAsLong(storedMs) > retries.timeMs(), source);
+        return Math.min(held, Math.max(retries.offset(), expiredEnd));
     }
 
     private LongPredicate isExpired(String topic, TopicRetention retention) {

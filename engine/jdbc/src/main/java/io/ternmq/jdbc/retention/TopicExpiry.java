@@ -2,7 +2,6 @@ package io.ternmq.jdbc.retention;
 
 import io.ternmq.BusyException;
 import io.ternmq.admin.common.DiscardReason;
-import io.ternmq.jdbc.consume.StoredProgress;
 import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.read.ReadHistory.Sample;
 import io.ternmq.jdbc.retention.PartitionSpans.Row;
@@ -15,7 +14,6 @@ import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.StoredAttributes;
 import io.ternmq.protocol.attribute.TopicRetention;
-import io.ternmq.protocol.receive.RetryHold;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -60,6 +58,7 @@ public final class TopicExpiry {
     private final LongSupplier nanoTime;
     private final PartitionSpans spans;
     private final PartitionLimits limits;
+    private final RetriedOffsets retries;
     private final ExpiredRows expired;
     private final DiscardRows discards;
     private final EntryRows entries;
@@ -72,6 +71,7 @@ public final class TopicExpiry {
         this.nanoTime = nanoTime;
         this.spans = new PartitionSpans(dialect);
         this.limits = new PartitionLimits(dialect);
+        this.retries = new RetriedOffsets(dialect);
         this.expired = new ExpiredRows(dialect);
         this.discards = new DiscardRows(dialect);
         this.entries = new EntryRows(dialect);
@@ -220,7 +220,7 @@ public final class TopicExpiry {
 
     /** Pins the partitions in which a group is retrying a message of this log. */
     private void pinRetried(Connection connection, long number) throws SQLException {
-        Map<Integer, Long> retried = retried(connection, "p.earlier LIKE ?", number + ":%");
+        Map<Integer, Long> retried = retries.find(connection, "p.earlier LIKE ?", number + ":%");
         for (Row row :
                 retried.isEmpty() ? List.<Row>of() : spans.where(connection, "p.earlier LIKE ?", number + ":%")) {
             if (retried.getOrDefault(row.part().id(), Long.MAX_VALUE)
@@ -231,24 +231,6 @@ public final class TopicExpiry {
                 }
             }
         }
-    }
-
-    /** Returns the first offset under a {@link RetryHold}, by the ids of the partitions {@code p} that match. */
-    private Map<Integer, Long> retried(Connection connection, String condition, Object value) throws SQLException {
-        record Claim(int part, StoredProgress progress, long nowMs) {}
-        String select = "SELECT c.part, c.done, c.open, $now FROM $progress c JOIN tern_part p ON p.id = c.part"
-                + " JOIN tern_grp g ON g.id = c.grp WHERE " + condition;
-        Map<Integer, Long> firsts = new HashMap<>();
-        for (Claim claim : dialect.query(
-                connection,
-                select,
-                row -> new Claim(row.getInt(1), StoredProgress.of(row.getLong(2), row.getString(3)), row.getLong(4)),
-                value)) {
-            claim.progress.pending().stream()
-                    .filter(each -> RetryHold.applies(each.attempts(), !each.isReleased(), each.untilMs(), claim.nowMs))
-                    .forEach(each -> firsts.merge(claim.part, each.offset(), Math::min));
-        }
-        return firsts;
     }
 
     private void pin(Connection connection, int topic) throws SQLException {
@@ -278,7 +260,7 @@ public final class TopicExpiry {
         Map<String, Map<Integer, Long>> offsets =
                 discards.committed(connection, rows.get(0).topic());
         Map<Integer, Long> retried =
-                retried(connection, "p.topic = ?", rows.get(0).topic());
+                retries.find(connection, "p.topic = ?", rows.get(0).topic());
         long nowMs = dialect.number(connection, "SELECT $now").orElseThrow();
         List<ExpiredRows.Count> lost = new ArrayList<>();
         boolean isDone = true;
