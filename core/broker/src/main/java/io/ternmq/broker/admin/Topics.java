@@ -8,7 +8,6 @@ import io.ternmq.admin.TopicView;
 import io.ternmq.broker.core.StoreTimes;
 import io.ternmq.broker.traffic.Meter;
 import io.ternmq.broker.traffic.Traffic;
-import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.attribute.MessageType;
@@ -50,7 +49,8 @@ import org.jspecify.annotations.Nullable;
 /** Lists, describes, creates, updates and deletes topics. Admin threads only. */
 public final class Topics implements TopicAdmin {
 
-    private static final int SAMPLES = 8;
+    /** A quota must not overlook rare large messages, so each of its samples has this many offsets instead of one. */
+    private static final int QUOTA_SAMPLE_OFFSETS = 512;
 
     private final ShardAccess shard;
     private final Backlog backlog;
@@ -459,7 +459,7 @@ public final class Topics implements TopicAdmin {
             if (isWanted.test(topic.name()) && shard.principal().mayViewTopic(topic.name())) {
                 all.put(
                         topic.name(),
-                        estimates(topic, queueId -> 0).mapToObj(Math::round).toList());
+                        estimates(topic, queueId -> 0, 1).mapToObj(Math::round).toList());
             }
         }
         return all;
@@ -497,33 +497,24 @@ public final class Topics implements TopicAdmin {
                         IntStream.of(topic.queueNos())
                                 .mapToLong(shard.queues()::maxOffset)
                                 .sum(),
-                        topic.isCompacted() ? bytes(topic, queueId -> 0) : 0,
+                        topic.isCompacted()
+                                ? (long) estimates(topic, queueId -> 0, QUOTA_SAMPLE_OFFSETS)
+                                        .sum()
+                                : 0,
                         checksDrained
                                 && shard.query(state -> state.timers().pendingCount(name) == 0
                                         && state.halfMessages().count() == 0));
     }
 
     private long bytes(Topic topic, IntToLongFunction fromOffset) {
-        return (long) estimates(topic, fromOffset).reduce(0, Double::sum);
+        return (long) estimates(topic, fromOffset, 1).reduce(0, Double::sum);
     }
 
-    /** Estimates the size of each queue from a sample, because all topics share one log. */
-    private DoubleStream estimates(Topic topic, IntToLongFunction fromOffset) {
-        QueueIndex queues = shard.queues();
-        IndexEntries entries = new IndexEntries(1);
-        var sizes = new MessageSizes(queues, shard.shard().reader(), shard.scratch());
-        return IntStream.range(0, topic.queueCount()).mapToDouble(queueId -> {
-            int queueNo = topic.queueNo(queueId);
-            long begin = Math.max(queues.minOffset(queueNo), fromOffset.applyAsLong(queueId));
-            long count = Math.max(0, queues.maxOffset(queueNo) - begin);
-            long sampled = 0;
-            int samples = (int) Math.min(SAMPLES, count);
-            for (int i = 0; i < samples; i++) {
-                boolean exists = queues.copyOne(queueNo, begin + count * i / samples, entries);
-                sampled += exists ? sizes.recordBytes(queueNo, entries, 0) : 0;
-            }
-            return samples == 0 ? 0 : (double) sampled / samples * count;
-        });
+    private DoubleStream estimates(Topic topic, IntToLongFunction fromOffset, int sampleOffsets) {
+        var messages = new MessageSizes(shard.queues(), shard.shard().reader(), shard.scratch());
+        var sizes = new QueueSizes(shard.queues(), messages, sampleOffsets);
+        return IntStream.range(0, topic.queueCount())
+                .mapToDouble(queueId -> sizes.bytes(topic.queueNo(queueId), fromOffset.applyAsLong(queueId)));
     }
 
     private static int lastPartition(String cursor, Topic topic) {
