@@ -58,7 +58,7 @@ public final class TopicExpiry {
     private final LongSupplier nanoTime;
     private final PartitionSpans spans;
     private final PartitionLimits limits;
-    private final RetriedOffsets retries;
+    private final SparedOffsets retries;
     private final ExpiredRows expired;
     private final DiscardRows discards;
     private final EntryRows entries;
@@ -71,7 +71,7 @@ public final class TopicExpiry {
         this.nanoTime = nanoTime;
         this.spans = new PartitionSpans(dialect);
         this.limits = new PartitionLimits(dialect);
-        this.retries = new RetriedOffsets(dialect);
+        this.retries = new SparedOffsets(dialect);
         this.expired = new ExpiredRows(dialect);
         this.discards = new DiscardRows(dialect);
         this.entries = new EntryRows(dialect);

@@ -15,14 +15,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Finds the messages that the retention time spares, because a group is retrying them. Immutable. */
-final class RetriedOffsets {
+final class SparedOffsets {
     private final Dialect dialect;
     private final PartitionSpans spans;
     private final PartitionLimits limits;
     private final DiscardRows discards;
     private final LogTableReader log;
 
-    RetriedOffsets(Dialect dialect) {
+    SparedOffsets(Dialect dialect) {
         this.dialect = dialect;
         this.spans = new PartitionSpans(dialect);
         this.limits = new PartitionLimits(dialect);
