@@ -19,12 +19,14 @@ public enum FeatureLevel {
     /** The formats of version 0.4. */
     V0_4(5),
     /** The formats of version 0.5. */
-    V0_5(6);
+    V0_5(6),
+    /** The formats of version 0.6. */
+    V0_6(7);
 
     /** The level of data that stores none. */
     public static final FeatureLevel OLDEST = V0_1;
 
-    public static final FeatureLevel NEWEST = V0_5;
+    public static final FeatureLevel NEWEST = V0_6;
 
     private final int number;
 
