@@ -56,6 +56,7 @@ public record HealthProblem(
      * @param seconds the age of the oldest message; 0 if not known
      * @param blockedKey the ordering key of the failing message behind which they wait
      * @param failure the consumer's last error. It may quote a message, so the problem's detail leaves it out
+     * @param bytes their estimated size; 0 if not known
      */
     public record AffectedMessages(
             @Name(Name.Of.GROUP) @Nullable String group,
@@ -63,7 +64,19 @@ public record HealthProblem(
             long messages,
             long seconds,
             @Nullable String blockedKey,
-            @Nullable String failure) {}
+            @Nullable String failure,
+            long bytes) {
+
+        public AffectedMessages(
+                @Nullable String group,
+                @Nullable String topic,
+                long messages,
+                long seconds,
+                @Nullable String blockedKey,
+                @Nullable String failure) {
+            this(group, topic, messages, seconds, blockedKey, failure, 0);
+        }
+    }
 
     /** Identifies a problem from its begin to its end. */
     public String key() {

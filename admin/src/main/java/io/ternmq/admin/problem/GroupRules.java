@@ -223,7 +223,8 @@ public final class GroupRules {
                         first.messages() + second.messages(),
                         older.seconds(),
                         null,
-                        first.failure() == null ? second.failure() : first.failure()));
+                        first.failure() == null ? second.failure() : first.failure(),
+                        first.bytes() + second.bytes()));
     }
 
     public static HealthProblem problem(ProblemKind kind, AffectedMessages waiting) {
@@ -240,11 +241,21 @@ public final class GroupRules {
                 group + " has fair keys, but some of its consumers read " + waiting.topic() + " by offset";
             case MESSAGES_EXPIRING ->
                 "messages in " + waiting.topic() + " will soon expire, and " + group + " has not consumed them";
+            case MESSAGES_EXPIRED ->
+                "within the last day, a retention limit has deleted " + count(waiting, "message") + " that " + group
+                        + " had not consumed, such as in " + waiting.topic();
+            case BACKLOG_OVERDUE ->
+                RetentionRules.describe(waiting) + ", which retention therefore keeps; the oldest is in "
+                        + waiting.topic();
+            case TOPIC_BLOCKED -> waiting.topic() + " rejects sends, because " + RetentionRules.describe(waiting);
             case DEAD_LETTERS -> group + " has " + count(waiting, "dead letter");
             case UNDECIDED_TRANSACTIONS -> "several checks have left " + count(waiting, "transaction") + " pending";
             default -> lag;
         };
-        return kind.at(stored, detail, waiting);
+        if (kind != ProblemKind.BACKLOG_OVERDUE && kind != ProblemKind.TOPIC_BLOCKED) {
+            return kind.at(stored, detail, waiting);
+        }
+        return RetentionRules.withHolder(kind.at(stored, detail, waiting), waiting);
     }
 
     private static String count(AffectedMessages waiting, String noun) {

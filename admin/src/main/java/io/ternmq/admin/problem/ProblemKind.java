@@ -233,7 +233,7 @@ public enum ProblemKind {
     NO_CONSUMER(
             Weight.WARNING,
             "groups",
-            "the messages wait until retention deletes them",
+            "the messages wait, and take disk space",
             "start a consumer, or delete the group if it is unused"),
     GROUP_LAG(
             Weight.WARNING,
@@ -253,8 +253,23 @@ public enum ProblemKind {
     MESSAGES_EXPIRING(
             Weight.WARNING,
             "groups",
-            "retention will delete messages that the group has not consumed",
-            "add consumers, or lengthen the topic's retention"),
+            "a retention limit will delete messages that the group has not consumed",
+            "add consumers, or raise or remove the limit"),
+    MESSAGES_EXPIRED(
+            Weight.WARNING,
+            "groups",
+            "the group will never get these messages",
+            "raise or remove the limit; 'tern restore --topic' gets the messages back from a backup"),
+    BACKLOG_OVERDUE(
+            Weight.WARNING,
+            "groups",
+            "the topic keeps growing, and rejects sends once space is short",
+            "consume the messages, or run 'tern group delete GROUP' or 'tern group remove-topic GROUP TOPIC'"),
+    TOPIC_BLOCKED(
+            Weight.WARNING,
+            "groups",
+            "sends to the topic are rejected",
+            "consume the messages, run 'tern group delete GROUP' or 'tern group remove-topic GROUP TOPIC', or add space"),
     DEAD_LETTERS(
             Weight.WARNING,
             "groups",

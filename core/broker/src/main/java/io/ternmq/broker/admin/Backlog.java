@@ -1,6 +1,5 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.log.LogSettings;
 import io.ternmq.log.index.Holes;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.attribute.TopicRetention;
@@ -212,14 +211,13 @@ public final class Backlog {
         if (topic.isCompacted() || storedMs < 0 || shard.queues().copy(queueNo, offset, 1, entry) == 0) {
             return 0;
         }
-        LogSettings.RetentionPolicy server = shard.shard().retention();
-        long ageMs = shard.shard().retentionAgeMs(storedMs);
         if (topic.retention().isDeclared()) {
             return topic.retention()
-                    .usedPercent(ageMs, (double) entry.retainedBytes(0) * (end - offset), server.ageMs());
+                    .usedPercent(
+                            shard.shard().retentionAgeMs(storedMs), (double) entry.retainedBytes(0) * (end - offset));
         }
         long laterBytes = shard.reader().endPosition() - entry.position(0);
-        return new TopicRetention(server.ageMs(), false, server.bytesMax())
-                .usedPercent(ageMs, (double) laterBytes, server.ageMs());
+        return new TopicRetention(TopicRetention.DEFAULT, false, shard.shard().retention().bytesMax())
+                .usedPercent(0, (double) laterBytes);
     }
 }

@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * A topic's own retention, declared by its attributes. A message is deleted as soon as it exceeds either limit.
+ * A topic's own retention, declared by its attributes. A message is deleted as soon as it exceeds either limit, consumed
+ * or not.
  *
  * @param timeMs how long messages are kept; {@link #DEFAULT} or {@link #UNLIMITED}, or 1,000 or more
  * @param untilConsumed whether a message is deleted once every group of the topic has consumed it
@@ -17,7 +18,7 @@ public record TopicRetention(long timeMs, boolean untilConsumed, long bytes) {
     public static final String FOREVER = "forever";
     public static final String CONSUMED = "consumed";
 
-    /** Selects the default retention time of the server or database. */
+    /** Selects the retention time of the server or database, which deletes only what nobody is owed. */
     public static final long DEFAULT = -1;
 
     public static final long UNLIMITED = Long.MAX_VALUE;
@@ -82,12 +83,12 @@ public record TopicRetention(long timeMs, boolean untilConsumed, long bytes) {
     }
 
     /**
-     * Returns how close a message is to its deletion, from 0 to 100 percent.
+     * Returns how close an unconsumed message is to its deletion, from 0 to 100 percent.
      *
      * @param bytesAfter the size of this and all later messages of its partition
      */
-    public int usedPercent(long ageMs, double bytesAfter, long defaultMs) {
-        double used = Math.max((double) ageMs / timeMsOr(defaultMs), bytesAfter / bytes);
+    public int usedPercent(long ageMs, double bytesAfter) {
+        double used = Math.max((double) ageMs / timeMsOr(UNLIMITED), bytesAfter / bytes);
         return (int) Math.min(PERCENT, used * PERCENT);
     }
 

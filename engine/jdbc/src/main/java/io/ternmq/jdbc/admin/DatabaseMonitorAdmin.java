@@ -149,8 +149,7 @@ final class DatabaseMonitorAdmin implements MonitorAdmin {
         return TopicRetention.of(topic == null ? Map.of() : topic.attributes())
                 .usedPercent(
                         lag.waitingMs(),
-                        topic == null ? 0 : (double) topicBytes * behind / Math.max(1, topic.messages()),
-                        context.parts().expiry().defaultMs());
+                        topic == null ? 0 : (double) topicBytes * behind / Math.max(1, topic.messages()));
     }
 
     /** The sizes of tables are the database's own statistics, which MySQL refreshes only from time to time. */

@@ -98,12 +98,9 @@ public final class ProblemAccess {
     /** The owner of a topic cannot see another team's group, but must learn that it keeps the topic from shrinking. */
     private static Optional<HealthProblem> holdOnRetention(
             GrantedCall call, HealthProblem problem, @Nullable String topic) {
+        boolean isHold = ProblemKind.BACKLOG_OVERDUE.matches(problem) || ProblemKind.TOPIC_BLOCKED.matches(problem);
         boolean isLag = ProblemKind.NO_CONSUMER.matches(problem) || ProblemKind.GROUP_LAG.matches(problem);
-        if (!isLag
-                || topic == null
-                || !call.user().mayManageTopic(topic)
-                || !TopicRetention.CONSUMED.equals(
-                        call.asUser().topics().get(topic).attributes().get(TopicSetting.RETENTION_TIME.key()))) {
+        if (topic == null || !call.user().mayManageTopic(topic) || !(isHold || (isLag && isUntilConsumed(call, topic)))) {
             return Optional.empty();
         }
         return ProblemKind.of(problem)
@@ -112,6 +109,11 @@ public final class ProblemAccess {
                                 "a group that you may not view lags in " + topic
                                         + ", which retains its messages until they are consumed")
                         .withRemedy("ask an operator to delete that group, or give the topic a retention time"));
+    }
+
+    private static boolean isUntilConsumed(GrantedCall call, String topic) {
+        return TopicRetention.CONSUMED.equals(
+                call.asUser().topics().get(topic).attributes().get(TopicSetting.RETENTION_TIME.key()));
     }
 
     /** @param count the problems found so far */
@@ -155,6 +157,12 @@ public final class ProblemAccess {
         return GroupRules.problem(
                 ProblemKind.of(problem).orElse(ProblemKind.GROUP_LAG),
                 new AffectedMessages(
-                        waiting.group(), waiting.topic(), waiting.messages(), waiting.seconds(), null, failure));
+                        waiting.group(),
+                        waiting.topic(),
+                        waiting.messages(),
+                        waiting.seconds(),
+                        null,
+                        failure,
+                        waiting.bytes()));
     }
 }

@@ -1,0 +1,128 @@
+package io.ternmq.admin.problem;
+
+import io.ternmq.admin.HealthProblem;
+import io.ternmq.admin.HealthProblem.AffectedMessages;
+import io.ternmq.admin.NameEscaping;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Describes what retention keeps for consumers beyond its time, and what a limit has deleted before they got it. */
+public final class RetentionRules {
+    /** How long the deletion of unconsumed messages stays a problem. */
+    public static final Duration LOSS_SHOWN = Duration.ofDays(1);
+
+    /** Stands for MQTT's sessions wherever a group is named. */
+    public static final String SESSIONS = "TERN_MQTT";
+
+    private static final int LOSSES_MAX = GroupRules.GROUPS_MAX;
+    private static final long KIB = 1_024;
+
+    private RetentionRules() {}
+
+    /**
+     * The messages of a topic that are stored only because they have not been consumed.
+     *
+     * @param group the group that holds most of them; null if they precede the start of every group
+     * @param ageMs the age of the oldest
+     * @param blocksSends whether the topic rejects sends because of them
+     */
+    public record OverdueBacklog(
+            @Nullable String group, String topic, long messages, long bytes, long ageMs, boolean blocksSends) {
+
+        /** Returns the reason for rejecting a send to the topic. */
+        public String rejection(String shortage) {
+            return "the topic '" + topic + "' rejects sends, because " + shortage + " and " + describe(affected())
+                    + "; " + GroupRules.problem(ProblemKind.TOPIC_BLOCKED, affected()).remedy();
+        }
+
+        private AffectedMessages affected() {
+            return new AffectedMessages(group, topic, messages, ageMs / 1_000, null, null, bytes);
+        }
+    }
+
+    /** @param lastMs when the last of these messages was deleted, in epoch milliseconds */
+    public record Loss(String group, String topic, long messages, long lastMs) {
+        public String text() {
+            return "a retention limit has deleted " + messages + (messages == 1 ? " message of " : " messages of ")
+                    + topic + " that " + NameEscaping.unescapeGroup(group) + " had not consumed";
+        }
+    }
+
+    /** Returns one problem for each group, however many topics it holds. */
+    public static List<HealthProblem> overdue(Collection<OverdueBacklog> backlogs) {
+        List<HealthProblem> problems = new ArrayList<>();
+        for (OverdueBacklog backlog : backlogs) {
+            problems.add(GroupRules.problem(ProblemKind.BACKLOG_OVERDUE, backlog.affected()));
+            if (backlog.blocksSends) {
+                problems.add(GroupRules.problem(ProblemKind.TOPIC_BLOCKED, backlog.affected()));
+            }
+        }
+        return summed(problems);
+    }
+
+    /** Returns one problem for each group that has lost messages within {@link #LOSS_SHOWN}. */
+    public static List<HealthProblem> lost(List<Loss> losses, long nowMs) {
+        return summed(recent(losses, nowMs).stream()
+                .map(loss -> GroupRules.problem(
+                        ProblemKind.MESSAGES_EXPIRED,
+                        new AffectedMessages(loss.group, loss.topic, loss.messages, 0, null, null)))
+                .toList());
+    }
+
+    /** Returns the losses to store: the newest that are still shown, summed by group and topic. */
+    public static List<Loss> recent(List<Loss> losses, long nowMs) {
+        Map<List<String>, Loss> sums = new LinkedHashMap<>();
+        losses.stream()
+                .filter(loss -> nowMs - loss.lastMs < LOSS_SHOWN.toMillis())
+                .sorted(Comparator.comparingLong(Loss::lastMs).reversed())
+                .forEach(loss -> sums.merge(
+                        List.of(loss.group, loss.topic),
+                        loss,
+                        (newer, older) ->
+                                new Loss(newer.group, newer.topic, newer.messages + older.messages, newer.lastMs)));
+        return sums.values().stream().limit(LOSSES_MAX).toList();
+    }
+
+    private static List<HealthProblem> summed(List<HealthProblem> problems) {
+        Map<String, HealthProblem> sums = new LinkedHashMap<>();
+        problems.forEach(problem -> sums.merge(problem.key(), problem, GroupRules::sum));
+        return GroupRules.cut(sums.values().stream()
+                .sorted(Comparator.comparingLong(
+                        problem -> -Objects.requireNonNull(problem.waiting()).bytes()))
+                .toList());
+    }
+
+    /** Gives a backlog that no group holds its own remedy. */
+    static HealthProblem withHolder(HealthProblem problem, AffectedMessages held) {
+        if (held.group() == null) {
+            return problem.withRemedy(
+                    "run 'tern group reset GROUP --topic TOPIC --to earliest', or 'tern topic purge TOPIC'");
+        }
+        return SESSIONS.equals(held.group())
+                ? problem.withRemedy("find them with 'tern mqtt sessions', and connect or delete them")
+                : problem;
+    }
+
+    /** Says who holds an overdue backlog, and how large it is. */
+    static String describe(AffectedMessages held) {
+        String group = held.group();
+        String size = size(held.bytes()) + " in " + held.messages() + (held.messages() == 1 ? " message" : " messages");
+        if (group == null) {
+            return "every group has started behind " + size;
+        }
+        return group.equals(SESSIONS)
+                ? "MQTT sessions have not received " + size
+                : "the group '" + NameEscaping.unescapeGroup(group) + "' has not consumed " + size;
+    }
+
+    private static String size(long bytes) {
+        return bytes < 10 * KIB * KIB ? (bytes + KIB - 1) / KIB + " KiB" : bytes / (KIB * KIB) + " MiB";
+    }
+}
