@@ -41,8 +41,8 @@ public record Filter(Kind kind, String expression) {
     }
 
     /**
-     * Matches messages whose properties satisfy a condition. A property that is compared with an integer literal is
-     * parsed as an integer. For a decimal property, therefore write {@code price > 10.0}, not {@code price > 10}.
+     * Matches messages whose properties satisfy a condition. A property that is compared with a number is
+     * compared by its value, so {@code 10.00} matches {@code price = 10}.
      *
      * @param condition a condition such as {@code price > 5.0 AND region = 'eu'}
      * @return the filter

@@ -2,10 +2,11 @@ package io.ternmq.protocol.filter;
 
 import io.ternmq.protocol.filter.Operand.Condition;
 import io.ternmq.protocol.filter.Operand.Decimal;
-import io.ternmq.protocol.filter.Operand.IntegerLiteral;
 import io.ternmq.protocol.filter.Operand.Property;
 import io.ternmq.protocol.filter.Operand.Text;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the condition for a comparison operator, according to the types of its operands. */
@@ -56,19 +57,19 @@ final class Comparison {
         if (left instanceof Text first && right instanceof Text second) {
             return operator == Operator.EQUAL ? new Logic.Constant(first.value().equals(second.value())) : null;
         }
-        return ofNumbers(left, operator, right);
+        if (left instanceof Decimal first && right instanceof Decimal second) {
+            return new Logic.Constant(operator.holds(first.value().compareTo(second.value())));
+        }
+        return null;
     }
 
     private static @Nullable Condition ofProperty(Property property, Operator operator, Operand value) {
-        if (value instanceof IntegerLiteral number) {
-            return new WithInteger(property.slot(), operator, number.value());
-        }
         if (value instanceof Decimal number) {
-            return new WithDecimal(property.slot(), operator, number.value());
+            return new WithNumber(property.slot(), operator, number.value());
         }
         if (value instanceof Property other) {
             return operator == Operator.EQUAL
-                    ? new SameText(property.slot(), other.slot())
+                    ? new SameValue(property.slot(), other.slot())
                     : new WithProperty(property.slot(), operator, other.slot());
         }
         if (operator == Operator.EQUAL && value instanceof Text text) {
@@ -80,44 +81,26 @@ final class Comparison {
         return null;
     }
 
-    private static @Nullable Condition ofNumbers(Operand left, Operator operator, Operand right) {
-        if (left instanceof IntegerLiteral first && right instanceof IntegerLiteral second) {
-            return new Logic.Constant(operator.holds(Long.compare(first.value(), second.value())));
-        }
-        double first = number(left);
-        double second = number(right);
-        boolean comparable = !Double.isNaN(first) && !Double.isNaN(second);
-        return comparable ? new Logic.Constant(operator.holds(Double.compare(first, second))) : null;
-    }
-
-    /** Returns NaN if the operand is not a number. */
-    private static double number(Operand operand) {
-        if (operand instanceof IntegerLiteral integerLiteral) {
-            return integerLiteral.value();
-        }
-        return operand instanceof Decimal decimal ? decimal.value() : Double.NaN;
-    }
-
-    private record WithInteger(int slot, Operator operator, long number) implements Condition {
+    private record WithNumber(int slot, Operator operator, BigDecimal number) implements Condition {
         @Override
         public Truth evaluate(PropertyValues values) {
             if (values.isMissing(slot)) {
                 return Truth.UNKNOWN;
             }
-            return values.parseInteger(slot)
-                    ? Truth.of(operator.holds(Long.compare(values.integerValue(), number)))
-                    : Truth.BROKEN;
+            BigDecimal value = values.number(slot);
+            return value == null ? Truth.BROKEN : Truth.of(operator.holds(value.compareTo(number)));
         }
     }
 
-    private record WithDecimal(int slot, Operator operator, double number) implements Condition {
+    /** @param numbers sorted, because {@link BigDecimal#equals} tells 5 from 5.0 */
+    record OneOfNumbers(int slot, SortedSet<BigDecimal> numbers) implements Condition {
         @Override
         public Truth evaluate(PropertyValues values) {
             if (values.isMissing(slot)) {
                 return Truth.UNKNOWN;
             }
-            double value = values.decimal(slot);
-            return Double.isNaN(value) ? Truth.BROKEN : Truth.of(operator.holds(Double.compare(value, number)));
+            BigDecimal value = values.number(slot);
+            return value == null ? Truth.BROKEN : Truth.of(numbers.contains(value));
         }
     }
 
@@ -127,18 +110,25 @@ final class Comparison {
             if (values.isMissing(slot) || values.isMissing(otherSlot)) {
                 return Truth.UNKNOWN;
             }
-            double value = values.decimal(slot);
-            double other = values.decimal(otherSlot);
-            boolean comparable = !Double.isNaN(value) && !Double.isNaN(other);
-            return comparable ? Truth.of(operator.holds(Double.compare(value, other))) : Truth.BROKEN;
+            BigDecimal value = values.number(slot);
+            BigDecimal other = values.number(otherSlot);
+            return value == null || other == null ? Truth.BROKEN : Truth.of(operator.holds(value.compareTo(other)));
         }
     }
 
-    private record SameText(int slot, int otherSlot) implements Condition {
+    /** Two properties are equal if they are the same text or the same number. */
+    private record SameValue(int slot, int otherSlot) implements Condition {
         @Override
         public Truth evaluate(PropertyValues values) {
-            boolean missing = values.isMissing(slot) || values.isMissing(otherSlot);
-            return missing ? Truth.UNKNOWN : Truth.of(values.areEqual(slot, otherSlot));
+            if (values.isMissing(slot) || values.isMissing(otherSlot)) {
+                return Truth.UNKNOWN;
+            }
+            if (values.areEqual(slot, otherSlot)) {
+                return Truth.TRUE;
+            }
+            BigDecimal value = values.number(slot);
+            BigDecimal other = value == null ? null : values.number(otherSlot);
+            return Truth.of(value != null && other != null && value.compareTo(other) == 0);
         }
     }
 

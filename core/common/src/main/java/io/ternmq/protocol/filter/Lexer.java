@@ -82,7 +82,7 @@ final class Lexer {
         if (whole) {
             skipOneOf("lL"); // the suffix is allowed and ignored
         }
-        return new Token(whole ? Token.Kind.WHOLE : Token.Kind.DECIMAL, text, begin + 1);
+        return new Token(Token.Kind.NUMBER, text, begin + 1);
     }
 
     private Token symbol() {

@@ -1,5 +1,7 @@
 package io.ternmq.protocol.filter;
 
+import java.math.BigDecimal;
+
 sealed interface Operand {
     /** Describes the operand for error messages. */
     String description();
@@ -19,15 +21,7 @@ sealed interface Operand {
         }
     }
 
-    record IntegerLiteral(long value) implements Operand {
-        @Override
-        public String description() {
-            return "the number " + value;
-        }
-    }
-
-    /** A numeric literal with a decimal point or an exponent. */
-    record Decimal(double value) implements Operand {
+    record Decimal(BigDecimal value) implements Operand {
         @Override
         public String description() {
             return "the number " + value;

@@ -3,11 +3,14 @@ package io.ternmq.protocol.filter;
 import io.ternmq.protocol.filter.Comparison.Operator;
 import io.ternmq.protocol.filter.Operand.Condition;
 import io.ternmq.protocol.filter.Operand.Property;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +22,8 @@ final class Parser {
 
     private static final Set<String> RESERVED = Set.of(
             "NOT", "AND", "OR", "BETWEEN", "IN", "TRUE", "FALSE", "NULL", "IS", "CONTAINS", "STARTSWITH", "ENDSWITH");
+
+    private static final String LIST_ITEMS = "only texts in quotes or only numbers after IN";
 
     private final List<Token> tokens;
     private final List<String> names = new ArrayList<>();
@@ -157,14 +162,32 @@ final class Parser {
         if (!(value instanceof Property property)) {
             throw new BadFilterException(value.description() + " before IN at " + word.at(), "a property");
         }
-        Set<String> texts = new HashSet<>();
         expectSymbol("(");
-        do {
-            texts.add(text("a text in quotes: IN compares texts"));
-        } while (acceptSymbol(","));
+        Condition condition = peek().kind() == Token.Kind.TEXT
+                ? new TextTest.OneOf(property.slot(), texts())
+                : new Comparison.OneOfNumbers(property.slot(), numbers());
         expectSymbol(")");
-        Condition condition = new TextTest.OneOf(property.slot(), texts);
         return wanted ? condition : new Logic.Not(condition);
+    }
+
+    private Set<String> texts() {
+        Set<String> texts = new HashSet<>();
+        do {
+            texts.add(text(LIST_ITEMS));
+        } while (acceptSymbol(","));
+        return texts;
+    }
+
+    private SortedSet<BigDecimal> numbers() {
+        SortedSet<BigDecimal> numbers = new TreeSet<>();
+        do {
+            Token first = peek();
+            if (!(operand() instanceof Operand.Decimal number)) {
+                throw unexpected(first, LIST_ITEMS);
+            }
+            numbers.add(number.value());
+        } while (acceptSymbol(","));
+        return numbers;
     }
 
     private Condition has(Operand value, Token word, TextTest.Place place, boolean wanted) {
@@ -207,8 +230,7 @@ final class Parser {
         Token token = tokens.get(next++);
         return switch (token.kind()) {
             case TEXT -> new Operand.Text(token.text());
-            case WHOLE -> whole(token);
-            case DECIMAL -> decimal(token);
+            case NUMBER -> number(token);
             case WORD -> word(token);
             default -> throw unexpected(token, "a property, a text in quotes, a number, TRUE, FALSE, NULL, NOT or '('");
         };
@@ -238,29 +260,17 @@ final class Parser {
         return new Property(name, slot);
     }
 
-    private static Operand whole(Token token) {
+    private static Operand number(Token token) {
         try {
-            return new Operand.IntegerLiteral(Long.parseLong(token.text()));
+            return new Operand.Decimal(new BigDecimal(token.text()));
         } catch (NumberFormatException e) {
-            throw new BadFilterException(
-                    token.description() + " is too large", "whole numbers of at most " + Long.MAX_VALUE);
+            throw unexpected(token, "an exponent of at most 9 digits");
         }
-    }
-
-    private static Operand decimal(Token token) {
-        double value = Double.parseDouble(token.text());
-        if (Double.isInfinite(value)) {
-            throw new BadFilterException(token.description() + " is too large", "at most " + Double.MAX_VALUE);
-        }
-        return new Operand.Decimal(value);
     }
 
     private static Operand negative(Token sign, Operand operand) {
-        if (operand instanceof Operand.IntegerLiteral number) {
-            return new Operand.IntegerLiteral(-number.value());
-        }
         if (operand instanceof Operand.Decimal number) {
-            return new Operand.Decimal(-number.value());
+            return new Operand.Decimal(number.value().negate());
         }
         throw new BadFilterException(operand.description() + " after the sign at " + sign.at(), "a number");
     }

@@ -1,21 +1,28 @@
 package io.ternmq.protocol.filter;
 
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The UTF-8 values of the properties that a filter references, for one message at a time. Reusable; not thread-safe.
  */
 abstract class PropertyValues {
     private static final int MISSING = -1;
-    private static final int DECIMAL_CHARS_MAX = 64;
+
+    /** Parsing takes quadratic time. The largest double has 309 digits. */
+    private static final int NUMBER_CHARS_MAX = 400;
+
+    /** So many digits always fit into a long. */
+    private static final int SHORT_NUMBER_CHARS_MAX = 18;
+
     private static final byte[] TRUE = "true".getBytes(StandardCharsets.US_ASCII);
 
     private final String[] names;
     private final int[] begins;
     private final int[] lengths;
-    private long integerValue;
 
     /** @param names distinct ASCII property names, by slot */
     PropertyValues(List<String> names) {
@@ -102,49 +109,29 @@ abstract class PropertyValues {
         };
     }
 
-    /**
-     * Parses an optionally signed integer into {@link #integerValue}.
-     *
-     * @return false if the value is malformed or overflows
-     */
-    boolean parseInteger(int slot) {
-        int index = begins[slot];
-        int end = index + lengths[slot];
-        byte sign = byteAt(index);
-        if (sign == '-' || sign == '+') {
-            index++;
+    /** Returns the property's exact value, or null if it is not a number. */
+    @Nullable
+    BigDecimal number(int slot) {
+        int length = lengths[slot];
+        if (length > NUMBER_CHARS_MAX) {
+            return null;
         }
-        long negative = 0; // accumulate negatively, so that Long.MIN_VALUE fits
-        boolean valid = index < end;
-        while (valid && index < end) {
-            int digit = byteAt(index++) - '0';
-            valid = digit >= 0 && digit <= 9 && negative >= (Long.MIN_VALUE + digit) / 10;
-            negative = negative * 10 - digit;
-        }
-        integerValue = sign == '-' ? negative : -negative;
-        return valid && (sign == '-' || negative != Long.MIN_VALUE);
-    }
-
-    long integerValue() {
-        return integerValue;
-    }
-
-    /** Parses the property as a number, or returns NaN. */
-    double decimal(int slot) {
-        if (lengths[slot] > DECIMAL_CHARS_MAX) {
-            return Double.NaN;
-        }
-        for (int i = 0; i < lengths[slot]; i++) {
+        long digits = 0;
+        boolean isPlain = length > 0 && length <= SHORT_NUMBER_CHARS_MAX;
+        for (int i = 0; i < length; i++) {
             int c = byteAt(begins[slot] + i);
-            boolean valid = (c >= '0' && c <= '9') || c == '.' || c == '-' || c == '+' || c == 'e' || c == 'E';
-            if (!valid) {
-                return Double.NaN;
+            if (c >= '0' && c <= '9') {
+                digits = digits * 10 + (c - '0');
+            } else if (c == '.' || c == '-' || c == '+' || c == 'e' || c == 'E') {
+                isPlain = false;
+            } else {
+                return null;
             }
         }
         try {
-            return Double.parseDouble(text(slot));
+            return isPlain ? BigDecimal.valueOf(digits) : new BigDecimal(text(slot));
         } catch (NumberFormatException e) {
-            return Double.NaN;
+            return null;
         }
     }
 }

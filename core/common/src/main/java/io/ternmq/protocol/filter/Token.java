@@ -10,8 +10,7 @@ record Token(Kind kind, String text, int at) {
     enum Kind {
         WORD,
         TEXT,
-        WHOLE,
-        DECIMAL,
+        NUMBER,
         SYMBOL,
         END
     }

@@ -4,9 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ternmq.protocol.message.MessageProperties;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.function.IntFunction;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +58,10 @@ class SqlFilterTest {
             a < 1e-3              | a=0.0001  | true
             -2.5 < a              | a=-2      | true
             a > 0.0               | a=1       | true
+            a > 1000              | a=5000.00 | true
+            a = 0                 | a=-0.0    | true
+            a > 5                 | a=1E999999999 | true
+            a > 9007199254740992.0 | a=9007199254740993 | true
             """)
     void comparesPropertiesWithDecimals(String expression, String properties, boolean expected) {
         assertThat(matches(expression, properties)).isEqualTo(expected);
@@ -59,11 +70,8 @@ class SqlFilterTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             a > 5                 | a=x
-            a > 5                 | a=5.5
             a > 5                 | a=6x
             a > 5                 | a=-
-            a > 5                 | a=9223372036854775808
-            a < 5                 | a=-9223372036854775809
             a > 5.5               | a=1.2.3
             a > 5.5               | a=NaN
             a > b                 | a=2,b=x
@@ -74,6 +82,49 @@ class SqlFilterTest {
             """)
     void nonNumericValueNeverMatchesEvenIfNegated(String expression, String properties) {
         assertThat(matches(expression, properties)).isFalse();
+    }
+
+    @Property(tries = 400)
+    void numbersCompareByValueHoweverTheyAreWritten(@ForAll Random random) {
+        // Neighbours of a large base differ by less than a double can tell.
+        BigInteger base = random.nextBoolean() ? BigInteger.ZERO : new BigInteger(90, random).multiply(BigInteger.TEN);
+        int scale = random.nextInt(4);
+        IntFunction<String> written = step -> write(new BigDecimal(base.add(BigInteger.valueOf(step)), scale), random);
+        int a = random.nextInt(-2, 3);
+        int b = random.nextInt(-2, 3);
+        int c = random.nextInt(b, 3);
+        String properties = "a=" + written.apply(a) + ",b=" + written.apply(b);
+
+        Map<String, Boolean> expected = new LinkedHashMap<>();
+        for (String left : List.of("a", written.apply(a))) {
+            for (String right : List.of("b", written.apply(b))) {
+                expected.put(left + " = " + right, a == b);
+                expected.put(left + " <> " + right, a != b);
+                expected.put(left + " < " + right, a < b);
+                expected.put(left + " <= " + right, a <= b);
+                expected.put(left + " > " + right, a > b);
+                expected.put(left + " >= " + right, a >= b);
+                expected.put(left + " BETWEEN " + right + " AND " + written.apply(c), a >= b && a <= c);
+                expected.put(left + " NOT BETWEEN " + right + " AND " + written.apply(c), a < b || a > c);
+            }
+        }
+        expected.put("a IN (" + written.apply(b) + ", " + written.apply(c) + ")", a == b || a == c);
+        expected.put("a NOT IN (" + written.apply(b) + ", " + written.apply(c) + ")", a != b && a != c);
+
+        expected.forEach((expression, holds) -> {
+            assertThat(matches(expression, properties)).as("%s for %s", expression, properties).isEqualTo(holds);
+            assertThat(matches("NOT (" + expression + ")", properties)).isNotEqualTo(holds);
+        });
+    }
+
+    private static String write(BigDecimal number, Random random) {
+        String sign = number.signum() >= 0 && random.nextInt(4) == 0 ? "+" : "";
+        return sign
+                + switch (random.nextInt(3)) {
+                    case 0 -> number.stripTrailingZeros().toPlainString();
+                    case 1 -> number.setScale(number.scale() + 2).toPlainString();
+                    default -> number.unscaledValue() + "E" + -number.scale();
+                };
     }
 
     @Test
@@ -92,7 +143,9 @@ class SqlFilterTest {
             a = 'it''s'           | a=it's    | true
             a = '蓝色'            | a=蓝色    | true
             a = b                 | a=1,b=1   | true
-            a = b                 | a=1,b=1.0 | false
+            a = b                 | a=1,b=1.0 | true
+            a = b                 | a=1,b=x   | false
+            a = '1'               | a=1.0     | false
             a <> b                | a=1,b=2   | true
             a > b                 | a=10,b=9  | true
             a > b                 | a=10,b=20 | false
@@ -222,14 +275,14 @@ class SqlFilterTest {
             a = 1 AND 'x'              | the text 'x' at 11 is neither true nor false
             a CONTAINS x               | 'x' at 12 (expected: a text in quotes)
             a CONTAINS                 | the end at 11 (expected: a text in quotes)
-            a IN (1, 2)                | '1' at 7 (expected: a text in quotes: IN compares texts)
+            a IN (1, '2')              | the text '2' at 10 (expected: only texts in quotes or only numbers
+            a IN ('1', 2)              | '2' at 12 (expected: only texts in quotes or only numbers
             a IN ('x' 'y')             | the text 'y' at 11 (expected: ')')
             5 IN ('x')                 | the number 5 before IN at 3 (expected: a property)
             5 CONTAINS 'x'             | the number 5 before CONTAINS at 3
             a IS 5                     | '5' at 6 (expected: NULL or NOT NULL after IS)
             -a > 5                     | the property a after the sign at 1 (expected: a number)
-            a > 9223372036854775808    | is too large
-            a > 1E999                  | is too large
+            a > 1E99999999999          | (expected: an exponent of at most 9 digits)
             a > 1E                     | has no exponent
             a = 'x                     | the text at 5 does not end
             a LIKE 'x%'                | 'LIKE' at 3 (expected: an operator
