@@ -213,7 +213,7 @@ public enum LimitKind {
             Unit.COUNT,
             "pending transactional messages of one shard",
             Size.setting("transaction.undecided-max"),
-            "Further transactional messages are rejected.",
+            "New ones of the producer groups that have the most are rejected.",
             "make the producers commit or roll back, or raise transaction.undecided-max"),
     TRANSACTION_CHECKS(
             Effect.PAUSES_CLIENT,
@@ -241,7 +241,7 @@ public enum LimitKind {
             Unit.COUNT,
             "waiting timed messages of one shard that were rescheduled",
             Size.fixed(50_000),
-            "No further message can be rescheduled.",
+            "The topics that have the most can reschedule no further message.",
             "cancel the message and send it again"),
     TABLE_ENTRIES(
             Effect.SHARED,
@@ -442,7 +442,7 @@ public enum LimitKind {
             Unit.COUNT,
             "Kafka's open transactions",
             Size.ofHeap(16, 10_000, 50_000),
-            "New transactions wait.",
+            "New transactions of the users or addresses that have the most wait.",
             "make the producers commit sooner, or raise TERN_HEAP"),
     KAFKA_TRANSACTION_PARTITIONS(
             Effect.REJECTS_CLIENT,

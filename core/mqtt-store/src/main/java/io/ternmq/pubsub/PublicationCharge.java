@@ -23,7 +23,7 @@ final class PublicationCharge {
 
     PublicationCharge(UserQuota quota, Publication sent, String topic, FeatureLevel level) {
         boolean waits = sent.properties().containsKey(PropertyNames.TIMER_DELAY_MS) && level.has(Feature.PAYERS);
-        Payer payer = waits && UserQuota.isCounted(topic) ? quota.payer(topic) : null;
+        Payer payer = waits ? quota.payer(topic) : null;
         this.quota = quota;
         this.topic = topic;
         this.hasPayer = payer != null;
@@ -48,7 +48,7 @@ final class PublicationCharge {
 
     /** Returns a callback that replaces the reservation with the result. */
     Callback<HomeChange.HomeResult> reserve(Callback<HomeChange.HomeResult> next) {
-        quota.onSent(UserQuota.isCounted(topic), expectedBytes);
+        quota.onSent(true, expectedBytes);
         return Callback.of(
                 result -> {
                     settle(result.position() >= 0 && result.storedBytes() == 0 ? expectedBytes : result.storedBytes());
@@ -66,6 +66,6 @@ final class PublicationCharge {
     }
 
     private void settle(long bytes) {
-        quota.onResult(topic, UserQuota.isCounted(topic), expectedBytes, bytes, hasPayer ? bytes : 0);
+        quota.onResult(topic, true, expectedBytes, bytes, hasPayer ? bytes : 0);
     }
 }

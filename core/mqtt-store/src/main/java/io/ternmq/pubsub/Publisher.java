@@ -179,7 +179,7 @@ public final class Publisher {
             requirePermission(user, publisherId, publication);
             // A will was accepted with its connection, and an empty message deletes a retained one.
             if (quota != null && !isWill && !(publication.retains() && publication.payload().length == 0)) {
-                quota.requireSpace(topicWhenDue);
+                quota.requireSpace(false);
             }
         } catch (RejectedException denied) {
             callback.onRejected(denied);

@@ -48,9 +48,11 @@ import io.ternmq.shard.dedup.RecentSends;
 import io.ternmq.shard.record.HalfMessage;
 import io.ternmq.shard.retention.Purge;
 import io.ternmq.shard.state.ErasureState;
+import io.ternmq.shard.timer.MovedTimers;
 import io.ternmq.shard.timer.NextTimers;
 import io.ternmq.shard.timer.PlaceTimer;
 import io.ternmq.shard.timer.RecallTimer;
+import io.ternmq.shard.timer.ReplaceTimer;
 import io.ternmq.shard.timer.TimerKey;
 import io.ternmq.shard.timer.TimerRule;
 import io.ternmq.shard.transaction.CommitGuard;
@@ -447,6 +449,18 @@ final class ShardFixture implements AutoCloseable {
                 known.queueNo(queueId),
                 message(Names.TIMER_TOPIC, 0, body, properties));
         assertThat(shard.submit(sent)).isTrue();
+        return sent;
+    }
+
+    Sent reschedule(MovedTimers moves, TimerKey timer, long dueMs) {
+        Map<String, String> properties = new HashMap<>(Map.of(PropertyNames.UNIQUE_KEY, timer.uniqueKey()));
+        TimerRule.addDestination(properties, timer.topic(), 0, dueMs);
+        Sent sent = new Sent(
+                new ReplaceTimer(shard.reader(), shard.queues(), moves, timer),
+                Objects.requireNonNull(shard.catalog().topic(Names.TIMER_TOPIC)).queueNo(0),
+                message(Names.TIMER_TOPIC, 0, timer.uniqueKey(), properties));
+        assertThat(shard.submit(sent)).isTrue();
+        work();
         return sent;
     }
 

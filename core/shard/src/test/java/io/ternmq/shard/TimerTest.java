@@ -7,6 +7,8 @@ import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.timer.MovedTimers;
+import io.ternmq.shard.timer.TimerKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +55,24 @@ class TimerTest {
 
     private List<String> delivered() {
         return shard.read("orders");
+    }
+
+    @Test
+    void aTopicThatHasFilledTheLimitOfRescheduledTimersStopsOnlyItself() {
+        shard.topic("invoices", 1);
+        var moves = new MovedTimers(64);
+
+        for (int i = 0; i < 70; i++) {
+            assertThat(reschedule(moves, "orders", "order" + i)).isEqualTo(i < 64);
+        }
+
+        assertThat(reschedule(moves, "invoices", "invoice")).isTrue();
+    }
+
+    private boolean reschedule(MovedTimers moves, String topic, String id) {
+        shard.sendTimed(topic, 0, id, START_MS + 60_000);
+        shard.work();
+        return shard.reschedule(moves, new TimerKey(topic, id, START_MS + 60_000), START_MS + 90_000).stored;
     }
 
     @Test

@@ -244,14 +244,19 @@ class TransactionTest {
     }
 
     @Test
-    void overdueTransactionsLeaveHalfOfTheLimitToNewOnes() {
-        shard.shard().transactions().setUndecidedMax(4);
-        List.of("1", "2", "3", "4").forEach(body -> shard.prepare("orders", body));
+    void atTheLimitTheLargestProducerGroupIsRejectedAndNothingIsGivenUp() {
+        shard.shard().transactions().setUndecidedMax(40);
+        ShardFixture.Sent billed = shard.prepare("orders", "billed");
+        ShardFixture.Sent cart;
+        do {
+            cart = shard.prepare("orders", 0, "cart", Map.of(PropertyNames.PRODUCER_GROUP, "shop"));
+        } while (cart.stored);
         advanceIntervals(CHECKS_MAX + 30);
 
-        assertThat(shard.read(Names.DISCARDED_HALF_TOPIC)).containsExactly("1", "2");
-        assertThat(shard.discards()).isEqualTo(Map.of(DiscardReason.TRANSACTION_UNDECIDED, 2L));
+        assertThat(shard.discards()).isEmpty();
         assertThat(shard.prepare("orders", "new").stored).isTrue();
+        assertThat(shard.end(billed, Verdict.COMMIT).errorCode).isNull();
+        assertThat(shard.read("orders")).containsExactly("billed");
     }
 
     private void advanceIntervals(int count) {

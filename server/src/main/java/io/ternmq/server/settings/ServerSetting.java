@@ -986,15 +986,15 @@ public final class ServerSetting {
             WholeNumber.of(1, 1_000_000),
             "15",
             "Number of transaction checks, counted even if no producer is online, after which a message is moved to"
-                    + " the topic TRANS_CHECK_MAX_TIME_TOPIC. Unless set, the message stays pending instead while"
-                    + " there is room, and is checked at every tenth interval.");
+                    + " the topic TRANS_CHECK_MAX_TIME_TOPIC. Unless set, the message stays pending instead, and is"
+                    + " checked at every tenth interval.");
 
     public static final Setting<Integer> TRANSACTION_UNDECIDED_MAX = define(
             "transaction.undecided-max",
             WholeNumber.of(1, 100_000_000),
             "200000",
-            "Maximum number of pending (half) transactional messages; beyond it, sends are rejected "
-                    + "as 'busy'. Each uses about 120 bytes of heap.");
+            "Maximum number of pending (half) transactional messages; near it, those of the producer groups "
+                    + "that have the most are rejected as 'busy'. Each uses about 120 bytes of heap.");
 
     public static final Setting<Integer> CONNECTIONS_MAX = define(
             "connection.count-max",

@@ -9,7 +9,6 @@ import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.broker.send.ProduceService;
 import io.ternmq.protocol.access.Principal;
-import io.ternmq.protocol.access.UserQuota;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.MessageRecord;
@@ -158,7 +157,7 @@ public final class InternalProducer implements Client {
 
     @Override
     public boolean paysFor(String topic) {
-        return UserQuota.isCounted(topic) || (payer != null && Names.isGroupTopic(topic));
+        return payer != null || !Names.isGroupTopic(topic);
     }
 
     @Override

@@ -23,6 +23,7 @@ import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.command.UserPartitions;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.ShardState;
+import io.ternmq.shard.timer.MovedTimers;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -134,6 +135,10 @@ public final class ShardAccess {
 
     QueueIndex queues() {
         return shard().queues();
+    }
+
+    MovedTimers movedTimers() {
+        return shard().movedTimers();
     }
 
     LogReader reader() {

@@ -148,7 +148,7 @@ public final class TimedMessages implements TimerAdmin {
 
             return;
         }
-        ResendRequest copy = found.with(new ReplaceTimer(shard.reader(), shard.queues(), key));
+        ResendRequest copy = found.with(new ReplaceTimer(shard.reader(), shard.queues(), shard.movedTimers(), key));
         shard.producer()
                 .sendEventually(
                         deliverAt == null

@@ -1,7 +1,6 @@
 package io.ternmq.broker.request;
 
 import io.ternmq.protocol.access.Principal;
-import io.ternmq.protocol.access.UserQuota;
 import io.ternmq.protocol.limit.ClientThrottles;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.limit.Owner;
@@ -38,7 +37,7 @@ public interface Client {
 
     /** Returns whether its messages to this topic count as the payer's stored bytes. */
     default boolean paysFor(String topic) {
-        return UserQuota.isCounted(topic);
+        return true;
     }
 
     /** Returns the remote address, as stored in message records. Callable from any thread. */

@@ -167,7 +167,7 @@ public final class ProduceService {
                     return;
                 }
             }
-            requireQuota(client.payer(), produceRequest);
+            requireQuota(client, produceRequest);
             Topic topic = topic(produceRequest.topic());
             if (topic == null || !isForwardable(produceRequest)) {
                 requirePartitions(produceRequest, topic);
@@ -224,16 +224,20 @@ public final class ProduceService {
     }
 
     /** A Kafka producer is only ever slowed down, as by Kafka. */
-    private void requireQuota(Principal sender, ProduceRequest request) {
-        UserQuota quota = quotaOf(sender);
+    private void requireQuota(Client client, ProduceRequest request) {
+        UserQuota quota = quotaOf(client.payer());
         if (quota != null) {
-            if (!mayStoreNothing(request)) {
-                quota.requireSpace(request.topic());
+            if (client.paysFor(request.topic()) && !mayStoreNothing(request)) {
+                quota.requireSpace(isSendBack(request));
             }
             if (!request.isAppend() && !(request instanceof AtomicProduceRequest)) {
                 quota.requireSendRate();
             }
         }
+    }
+
+    private static boolean isSendBack(ProduceRequest request) {
+        return Names.isRetryTopic(request.topic()) && !(request instanceof AtomicProduceRequest);
     }
 
     /** Only the shard can tell a retry, a duplicate or a skipped job, which must get its result even at the quota. */
@@ -651,7 +655,7 @@ public final class ProduceService {
         // writes. The repeats of a keyed job all come to one shard.
         boolean mayAskOthers = !(produceRequest instanceof AtomicProduceRequest)
                 && produceRequest.options().job() == null;
-        command.chargeTo(quotaOf(client.payer()));
+        command.chargeTo(quotaOf(client.payer()), isSendBack(produceRequest));
         TimerCallRule retry = command.retry();
         if (retry == null) {
             submit(command, mayAskOthers);

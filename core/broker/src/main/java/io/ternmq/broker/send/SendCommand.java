@@ -144,10 +144,10 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
     }
 
     /** @param newQuota is charged with the result. If it is used up, the send succeeds only by storing nothing */
-    void chargeTo(@Nullable UserQuota newQuota) {
+    void chargeTo(@Nullable UserQuota newQuota, boolean isSendBack) {
         quota = newQuota;
         isCounted = newQuota != null && request.client().paysFor(request.topic().name());
-        noSpace = newQuota != null && isCounted ? newQuota.noSpace() : null;
+        noSpace = newQuota != null && isCounted ? newQuota.noSpace(isSendBack) : null;
     }
 
     /** @throws RejectedException if the shard is overloaded */

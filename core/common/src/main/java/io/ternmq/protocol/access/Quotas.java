@@ -71,8 +71,11 @@ public final class Quotas {
      *
      * @param connections those that are open now
      * @param storedBytes the total, which includes what this node has reported
+     * @param sentBackBytes the part of it in retry and dead-letter topics; 0 from a node of version 0.5
      */
-    public record UsageElsewhere(long bytesIn, long bytesOut, int connections, long storedBytes) {}
+    public record UsageElsewhere(long bytesIn, long bytesOut, int connections, long storedBytes, long sentBackBytes) {
+        static final UsageElsewhere NONE = new UsageElsewhere(0, 0, 0, 0, 0);
+    }
 
     private record Connections(Principal user, String holder, int count) {}
 
@@ -141,15 +144,10 @@ public final class Quotas {
             if (own == null && defaults == null) {
                 return null;
             }
-            quota = active.computeIfAbsent(name, absent -> new UserQuota(key, clock, limits, storedBytes(name)));
+            quota = active.computeIfAbsent(name, absent -> new UserQuota(key, clock, limits, elsewhere.getOrDefault(name, UsageElsewhere.NONE)));
         }
         quota.update(own, defaults, user.role() == Role.ADMIN ? Role.ADMIN : Role.APPLICATION);
         return quota;
-    }
-
-    private long storedBytes(String name) {
-        UsageElsewhere known = elsewhere.get(name);
-        return known == null ? 0 : known.storedBytes();
     }
 
     /**
@@ -159,7 +157,7 @@ public final class Quotas {
      * @param deliveredBytes of a message that counts as part of its topic from now on
      */
     public void onWaiting(Payer payer, long addedBytes, long deliveredBytes) {
-        active.computeIfAbsent(payer.holder(), name -> new UserQuota(ROWS.key(name), clock, limits, storedBytes(name)))
+        active.computeIfAbsent(payer.holder(), name -> new UserQuota(ROWS.key(name), clock, limits, elsewhere.getOrDefault(name, UsageElsewhere.NONE)))
                 .onWaiting(payer.topic(), addedBytes, deliveredBytes);
     }
 
@@ -235,8 +233,7 @@ public final class Quotas {
     /** Call with the response to {@link #takeReports}. A user who is missing uses nothing elsewhere. */
     public void onResponse(Map<String, UsageElsewhere> byUser) {
         elsewhere = byUser;
-        var nothing = new UsageElsewhere(0, 0, 0, 0);
-        active.forEach((name, quota) -> quota.onResponse(byUser.getOrDefault(name, nothing)));
+        active.forEach((name, quota) -> quota.onResponse(byUser.getOrDefault(name, UsageElsewhere.NONE)));
     }
 
     /** Call if the reports got no response. Their stored bytes are reported again, because they do not expire. */

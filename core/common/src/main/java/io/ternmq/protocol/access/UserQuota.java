@@ -46,6 +46,9 @@ public final class UserQuota {
     private Throttle sends = Throttle.UNLIMITED;
     private Throttle deliveries = Throttle.UNLIMITED;
     private long storedBytes;
+
+    /** The part of the stored bytes that is in retry and dead-letter topics. */
+    private long sentBackBytes;
     /** The bytes of the sends that have no result yet. */
     private long reservedBytes;
 
@@ -56,12 +59,13 @@ public final class UserQuota {
     private Map<String, Long> unreportedStored = new HashMap<>();
     private Map<String, Long> unreportedWaiting = new HashMap<>();
 
-    UserQuota(StateKey<Quota> key, EpochClock clock, Limits limits, long storedBytes) {
+    UserQuota(StateKey<Quota> key, EpochClock clock, Limits limits, Quotas.UsageElsewhere known) {
         this.key = key;
         this.user = key.name(0);
         this.clock = clock;
         this.limits = limits;
-        this.storedBytes = storedBytes;
+        this.storedBytes = known.storedBytes();
+        this.sentBackBytes = known.sentBackBytes();
     }
 
     /** Returns the name of the user or team that has the quota. */
@@ -124,26 +128,26 @@ public final class UserQuota {
                         + " bytes per second; send again in " + sendWaitMs() + " ms");
     }
 
-    /** @throws RejectedException if a message to this topic would count as stored, and the quota is used up */
-    public void requireSpace(String topic) {
-        Supplier<RejectedException> rejection = isCounted(topic) ? noSpace() : null;
+    /** @throws RejectedException if the quota is used up; see {@link #noSpace} */
+    public void requireSpace(boolean isSendBack) {
+        Supplier<RejectedException> rejection = noSpace(isSendBack);
         if (rejection != null) {
             throw rejection.get();
         }
     }
 
-    /** Returns null if the user can store more, and else what counts and returns its rejection. */
-    public synchronized @Nullable Supplier<RejectedException> noSpace() {
+    /**
+     * Returns null if the user can store more, and else what counts and returns its rejection.
+     *
+     * @param isSendBack whether a consumer hands a failed message back. It could not go on otherwise, so it is rejected only
+     *     once such messages alone fill the quota
+     */
+    public synchronized @Nullable Supplier<RejectedException> noSpace(boolean isSendBack) {
         long bytesMax = orUnlimited(max.storedBytes());
-        long usedBytes = storedBytes + reservedBytes;
+        long usedBytes = (isSendBack ? sentBackBytes : storedBytes) + reservedBytes;
         return usedBytes >= bytesMax
                 ? () -> reject(LimitKind.USER_STORED_BYTES, ErrorCode.OVER_QUOTA, "stored bytes", usedBytes, bytesMax)
                 : null;
-    }
-
-    /** Returns whether the topic is an application's. Retries and dead letters are part of consuming. */
-    public static boolean isCounted(String topic) {
-        return Names.isShardedTopic(topic) && !Names.isInternalTopic(topic);
     }
 
     /** Reserves the bytes of a send, so that the sends behind it cannot overrun the quota. {@link #onResult} must follow. */
@@ -183,9 +187,14 @@ public final class UserQuota {
 
     private void add(Map<String, Long> unreported, String topic, long bytes) {
         if (bytes != 0) {
-            storedBytes += bytes;
+            count(topic, bytes);
             unreported.merge(topic, bytes, Long::sum);
         }
+    }
+
+    private void count(String topic, long bytes) {
+        storedBytes += bytes;
+        sentBackBytes += Names.isGroupTopic(topic) ? bytes : 0;
     }
 
     public synchronized void onDelivered(long bytes) {
@@ -278,12 +287,9 @@ public final class UserQuota {
         charge(sends, others.bytesIn(), LimitKind.USER_BYTES_IN);
         charge(deliveries, others.bytesOut(), LimitKind.USER_BYTES_OUT);
         storedBytes = others.storedBytes();
-        for (long bytes : unreportedStored.values()) {
-            storedBytes += bytes;
-        }
-        for (long bytes : unreportedWaiting.values()) {
-            storedBytes += bytes;
-        }
+        sentBackBytes = others.sentBackBytes();
+        unreportedStored.forEach(this::count);
+        unreportedWaiting.forEach(this::count);
     }
 
     /** Returns the time since the last request; 0 while the user has yet to pay for one. */

@@ -23,10 +23,9 @@ import io.ternmq.shard.state.StateWrite;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -44,7 +43,7 @@ final class TransactionStore {
     private final RollForward rollForward;
     private final IdRetention retention;
     private final Owners idOwners = new Owners();
-    private final Set<String> openIds = ConcurrentHashMap.newKeySet();
+    private final OpenIds openIds = new OpenIds(TransactionLimits.OPEN_MAX);
     private volatile Runnable openListener = () -> {};
 
     /** The shard's own table, once a command has seen it. The catalog's copy has no transactional ids. */
@@ -61,7 +60,7 @@ final class TransactionStore {
         this.retention = retention;
         Limits limits = shard.memory().limits();
         limits.get(LimitKind.KAFKA_OPEN_TRANSACTIONS)
-                .measure(() -> new Limit.Use(openIds.size(), TransactionLimits.OPEN_MAX));
+                .measure(() -> new Limit.Use(openIds.count(), TransactionLimits.OPEN_MAX));
         limits.get(LimitKind.KAFKA_TRANSACTIONAL_IDS).measure(this::idUse);
     }
 
@@ -135,12 +134,7 @@ final class TransactionStore {
                         LimitKind.KAFKA_TRANSACTIONAL_IDS);
             }
         } else if (stored.open() == null && next.open() != null) {
-            TransactionLimits.requireAtMost(
-                    LimitKind.KAFKA_OPEN_TRANSACTIONS,
-                    TransactionError.COORDINATOR_NOT_AVAILABLE,
-                    "open transactions",
-                    openIds(decision).size() + 1L,
-                    TransactionLimits.OPEN_MAX);
+            openIds(decision).requireRoom(ownerOf(next));
         }
     }
 
@@ -189,11 +183,15 @@ final class TransactionStore {
         decision.append(write.record());
     }
 
+    private static String ownerOf(TransactionalId state) {
+        return Objects.requireNonNullElse(state.owner(), "");
+    }
+
     private void track(String id, TransactionalId state) {
         if (state.open() == null) {
             openIds.remove(id);
         } else {
-            openIds.add(id);
+            openIds.add(id, ownerOf(state));
             openListener.run();
         }
     }
@@ -205,10 +203,10 @@ final class TransactionStore {
 
     /** Valid once a {@link #read} of the open transactions has completed. */
     boolean hasOpen() {
-        return !openIds.isEmpty();
+        return openIds.count() > 0;
     }
 
-    private Set<String> openIds(Decision decision) {
+    private OpenIds openIds(Decision decision) {
         if (table == null) {
             decision.state().table().all(TransactionalId.STORED).forEach((key, state) -> track(key.name(0), state));
             table = decision.state().table();
@@ -219,7 +217,7 @@ final class TransactionStore {
     /** Returns the stored states of the ids with an open transaction, or of all ids. They are decoded off the shard thread. */
     CompletableFuture<Map<String, TransactionalId>> read(boolean isOpenOnly) {
         return read(decision -> isOpenOnly
-                ? openIds(decision).stream().map(TransactionalId.STORED::key).toList()
+                ? openIds(decision).all().stream().map(TransactionalId.STORED::key).toList()
                 : decision.state().table().keys(TransactionalId.STORED));
     }
 

@@ -84,7 +84,8 @@ final class QuotaLedger {
                             unread.bytesIn,
                             unread.bytesOut,
                             connections(others, user),
-                            storedBytes.getOrDefault(user, 0L)));
+                            storedBytes.getOrDefault(user, 0L),
+                            stored.sentBack(user)));
         }
         sender.unread.clear();
         return response;

@@ -47,8 +47,8 @@ final class StoredBytes {
 
     private static final long CHECK_PERIOD_MS = 60_000;
 
-    /** Each shard has its own retry and dead-letter topics, so the metadata shard knows no id for them. */
-    private static final int GROUP_TOPIC_ID = -1;
+    /** Each shard has its own retry, dead-letter and system topics, so the metadata shard knows no id for them. */
+    private static final int UNSHARDED_TOPIC_ID = -1;
 
     private final Shard shard;
     private final Map<String, Map<String, Entry>> byUser = new HashMap<>();
@@ -116,8 +116,8 @@ final class StoredBytes {
 
     /** Returns null if the topic was deleted. */
     private @Nullable Integer topicId(String name) {
-        if (Names.isGroupTopic(name)) {
-            return GROUP_TOPIC_ID;
+        if (!Names.isShardedTopic(name)) {
+            return UNSHARDED_TOPIC_ID;
         }
         Topic topic = shard.catalog().topic(name);
         return topic == null ? null : topic.id();
@@ -151,6 +151,14 @@ final class StoredBytes {
     synchronized long of(String user) {
         return byUser.getOrDefault(user, Map.of()).values().stream()
                 .mapToLong(Entry::bytes)
+                .sum();
+    }
+
+    /** Returns the part of a user's bytes that is in retry and dead-letter topics. */
+    synchronized long sentBack(String user) {
+        return byUser.getOrDefault(user, Map.of()).entrySet().stream()
+                .filter(topic -> Names.isGroupTopic(topic.getKey()))
+                .mapToLong(topic -> topic.getValue().bytes())
                 .sum();
     }
 

@@ -3,6 +3,7 @@ package io.ternmq.shard.command;
 import io.ternmq.admin.Role;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.UserQuota;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
@@ -37,7 +38,7 @@ public final class UserPartitions {
      */
     public static <T> Command charge(StateCommand<T> command, String topic, Principal user, @Nullable UserQuota quota) {
         boolean isLimited = quota != null && quota.partitionsMax() != UserQuota.UNLIMITED;
-        if (user.name().isEmpty() || !UserQuota.isCounted(topic) || (user.role() == Role.ADMIN && !isLimited)) {
+        if (user.name().isEmpty() || !Names.isShardedTopic(topic) || Names.isInternalTopic(topic) || (user.role() == Role.ADMIN && !isLimited)) {
             return command;
         }
         return command.surroundedBy(decision -> {

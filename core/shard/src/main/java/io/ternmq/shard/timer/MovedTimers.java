@@ -2,6 +2,9 @@ package io.ternmq.shard.timer;
 
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.limit.Owner;
+import io.ternmq.protocol.limit.Owners;
+import io.ternmq.protocol.limit.SharedLimit;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.command.Decision;
@@ -28,8 +31,6 @@ public final class MovedTimers {
     /** The due time of a timer that was delivered at once. */
     public static final long DELIVERED = 0;
 
-    private static final int ENTRIES_MAX = LimitKind.RESCHEDULED_MESSAGES.max();
-
     /** The first move and the latest ones of a message id are kept. */
     private static final int MOVES_MAX = 32;
 
@@ -39,7 +40,14 @@ public final class MovedTimers {
     /** A move tests so many entries for expiry. Keys are hashes, so all entries get their turn. */
     private static final int SWEPT_PER_MOVE = 32;
 
-    private MovedTimers() {}
+    private final int entriesMax;
+
+    /** An entry does not name its topic, so the topics are counted as they add theirs. */
+    private final Owners topics = new Owners();
+
+    public MovedTimers(int entriesMax) {
+        this.entriesMax = entriesMax;
+    }
 
     /** Returns the key under which the timer waits now, or has fired. */
     public static TimerKey resolve(TimerKey key, Function<SettingKey, @Nullable String> entries) {
@@ -47,16 +55,18 @@ public final class MovedTimers {
     }
 
     /** Returns why no further move can be recorded, or null. */
-    static @Nullable String problem(Decision decision, TimerKey from) {
+    @Nullable
+    String problem(Decision decision, TimerKey from) {
         Settings settings = decision.state().settings();
         if (settings.get(entryKey(from)) != null) {
             return null;
         }
-        if (settings.movedTimerKeys().size() >= ENTRIES_MAX
+        int count = settings.movedTimerKeys().size();
+        if (!topics.admits(Owner.ofTopic(from.topic()), 1, count, entriesMax, SharedLimit.reserveOf(entriesMax))
                 && expiredNear(decision, from).isEmpty()) {
             decision.memory().limits().hit(LimitKind.RESCHEDULED_MESSAGES, from.topic());
-            return "rescheduled messages: " + ENTRIES_MAX
-                    + ", which is the limit; cancel the message and send it again";
+            return "rescheduled messages: " + count + " (expected: fewer than " + entriesMax
+                    + "); cancel the message and send it again";
         }
         return decision.memory().hasCapacity(MemoryUse.METADATA, settings.growthBytes(entryKey(from), ""))
                 ? settings.problem(entryKey(from), "")

@@ -18,11 +18,13 @@ public final class ReplaceTimer implements AppendRule {
 
     private final LogReader reader;
     private final QueueIndex queues;
+    private final MovedTimers moves;
     private final TimerKey key;
     private List<TimerCancelled> cancellations = List.of();
     private List<JobPlaced> jobs = List.of();
 
-    public ReplaceTimer(LogReader reader, QueueIndex queues, TimerKey key) {
+    public ReplaceTimer(LogReader reader, QueueIndex queues, MovedTimers moves, TimerKey key) {
+        this.moves = moves;
         this.reader = reader;
         this.queues = queues;
         this.key = key;
@@ -39,7 +41,7 @@ public final class ReplaceTimer implements AppendRule {
                     "handle: of the message " + key.uniqueKey() + " (expected: that of a message that still waits)");
             return false;
         }
-        String problem = MovedTimers.problem(decision, key);
+        String problem = moves.problem(decision, key);
         if (problem != null) {
             command.reject(ErrorCode.BUSY, problem);
         }

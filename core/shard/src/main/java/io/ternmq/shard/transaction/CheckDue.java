@@ -1,6 +1,5 @@
 package io.ternmq.shard.transaction;
 
-import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.Command;
@@ -8,7 +7,6 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.record.HalfCheck;
 import io.ternmq.shard.record.HalfChecked;
 import io.ternmq.shard.record.HalfMessage;
-import io.ternmq.shard.state.HeapBytes;
 import io.ternmq.shard.state.RetentionHold;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,23 +23,14 @@ final class CheckDue extends Command {
     /** Spaces the checks of overdue messages, each of which can cost a producer a database query. */
     private static final int OVERDUE_INTERVALS = 10;
 
-    /** Giving up so few frees no useful memory, which deduplication ids may have filled. */
-    private static final int KEPT_COUNT_MIN = 1_000;
-
     private final TransactionSettings settings;
-    private final int undecidedMax;
     private final HalfMessageDiscarder discarder;
     private final TransactionCheckHook checker;
     private final List<HalfMessage> toCheck = new ArrayList<>();
     private final List<HalfMessage> discarded = new ArrayList<>();
 
-    CheckDue(
-            TransactionSettings settings,
-            int undecidedMax,
-            HalfMessageDiscarder discarder,
-            TransactionCheckHook checker) {
+    CheckDue(TransactionSettings settings, HalfMessageDiscarder discarder, TransactionCheckHook checker) {
         this.settings = settings;
-        this.undecidedMax = undecidedMax;
         this.discarder = discarder;
         this.checker = checker;
     }
@@ -56,7 +45,7 @@ final class CheckDue extends Command {
             // After a restore the producers may still be missing, so their silence must not use up the checks.
             boolean isHeld = RetentionHold.holds(decision.state(), half.id(), decision.nowMs());
             boolean isOverdue = !isHeld && half.checks() >= settings.checksMax();
-            if (!isOverdue || (settings.keepsOverdue() && hasRoom(decision))) {
+            if (!isOverdue || settings.keepsOverdue()) {
                 long dueMs =
                         isOverdue ? decision.nowMs() + OVERDUE_INTERVALS * settings.checkIntervalMs() : nextCheckMs;
                 int checks = half.checks() + (isHeld ? 0 : 1);
@@ -73,34 +62,20 @@ final class CheckDue extends Command {
         }
     }
 
-    /**
-     * Returns whether as many half messages again would be admitted. Some producers never decide a failed transaction,
-     * and their messages must not block new ones.
-     */
-    private boolean hasRoom(Decision decision) {
-        long count = (long) decision.state().halfMessages().count() - discarded.size();
-        return 2 * count <= undecidedMax
-                && (count <= KEPT_COUNT_MIN
-                        || decision.memory().hasCapacity(MemoryUse.TRANSACTIONS, count * HeapBytes.HALF_MESSAGE));
-    }
-
     @Override
     protected void onCommitted() {
         toCheck.forEach(checker::send);
         if (!discarded.isEmpty()) {
             LOG.warn(
                     "Moved {} undecided transactional messages of the producer groups {} to {}:"
-                            + " transaction.check-max ({}) is reached{}. They are not delivered, and retention deletes them",
+                            + " transaction.check-max ({}) is reached. They are not delivered, and retention deletes them",
                     discarded.size(),
                     discarded.stream()
                             .map(HalfMessage::producerGroup)
                             .distinct()
                             .toList(),
                     Names.DISCARDED_HALF_TOPIC,
-                    settings.checksMax(),
-                    settings.keepsOverdue()
-                            ? ", and transaction.undecided-max or the memory budget leaves no room to keep them"
-                            : "");
+                    settings.checksMax());
         }
     }
 

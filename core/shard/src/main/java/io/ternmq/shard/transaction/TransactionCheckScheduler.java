@@ -38,7 +38,7 @@ final class TransactionCheckScheduler {
         return Math.max(notBeforeMs, state.halfMessages().nextCheckMs());
     }
 
-    int check(long nowMs, int undecidedMax, Consumer<Command> executor) {
+    int check(long nowMs, Consumer<Command> executor) {
         if (nextDueMs() > nowMs) {
             return 0;
         }
@@ -46,7 +46,7 @@ final class TransactionCheckScheduler {
             notBeforeMs = nowMs + Decision.RETRY_MS;
             return 0;
         }
-        Command check = new CheckDue(settings, undecidedMax, discarder, checker);
+        Command check = new CheckDue(settings, discarder, checker);
         executor.accept(check);
         notBeforeMs = nowMs + (check.isRejected() ? Decision.RETRY_MS : PAUSE_MS);
         return 1;

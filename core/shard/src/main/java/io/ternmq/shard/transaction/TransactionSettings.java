@@ -5,7 +5,7 @@ package io.ternmq.shard.transaction;
  *
  * @param timeoutMs a half message's age at its first check, unless the message requests a later first check
  * @param undecidedMax the maximum number of pending half messages
- * @param keepsOverdue whether a half message stays pending after {@code checksMax} checks, while there is room for it
+ * @param keepsOverdue whether a half message stays pending after {@code checksMax} checks
  */
 public record TransactionSettings(
         long timeoutMs, long checkIntervalMs, int checksMax, int undecidedMax, boolean keepsOverdue) {

@@ -116,7 +116,7 @@ public final class Transactions {
 
     /** Submits a command for the checks that are due, and returns the number of commands. */
     public int check(long nowMs, Consumer<Command> executor) {
-        return scheduler.check(nowMs, undecidedMax, executor);
+        return scheduler.check(nowMs, executor);
     }
 
     /** Rolls back a transaction if it is pending and its topic was deleted since it began. */

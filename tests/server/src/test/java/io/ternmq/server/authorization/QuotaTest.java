@@ -539,6 +539,45 @@ class QuotaTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "3"})
+    void aConsumerAtItsQuotaSendsMessagesBackUntilThoseAloneFillIt(String delayLevel) throws Exception {
+        try (Scene scene = scene("{'storedBytes': 100000}")) {
+            post(scene, scene.topic, LARGE);
+            post(scene, scene.topic, LARGE);
+            assertThat(post(scene, scene.topic, "more").statusCode()).isEqualTo(507);
+            RemotingClient consumer = remoting(scene);
+            Map<String, String> failed = Map.of("RETRY_TOPIC", scene.topic, "DELAY", delayLevel);
+            Callable<Integer> sendBack =
+                    () -> consumer.send(RequestCode.SEND_MESSAGE_V2, "%RETRY%" + scene.group, 0, failed, LARGE);
+
+            assertThat(sendBack.call()).isZero();
+            assertThat(sendBack.call()).isZero();
+            await().until(() -> used(scene, "storedBytes") >= 4L * LARGE.length());
+            assertThat(sendBack.call()).isEqualTo(ResponseCode.SERVICE_NOT_AVAILABLE);
+
+            if (delayLevel.equals("0")) {
+                server.admin("POST", "/topics/%RETRY%" + scene.group + "/purge", "");
+                await().until(() -> sendBack.call() == 0);
+            }
+        }
+    }
+
+    @Test
+    void mqttMessagesWithoutATopicOfTheirOwnCount() throws Exception {
+        try (Scene scene = scene("{'storedBytes': 100000}")) {
+            scene.grant("mqtt", "#", "send");
+            MqttClient device = mqtt(scene, "unmapped");
+            String name = "too-long".repeat(200) + "/state";
+
+            assertThat(device.tryPublish(name, LARGE)).isTrue();
+            assertThat(device.tryPublish(name, LARGE)).isTrue();
+
+            await().until(() -> used(scene, "storedBytes") >= 2L * LARGE.length());
+            assertThat(device.tryPublish(name, LARGE)).isFalse();
+        }
+    }
+
     @Test
     void aWaitingMessageOfAnyKindCountsUntilItIsRemoved() throws Exception {
         try (Scene scene = scene("{'storedBytes': 1000000}")) {
