@@ -165,6 +165,17 @@ public interface Admin {
     boolean deleteGroup(String name);
 
     /**
+     * Deletes a group's offsets and leases in a topic that it no longer needs, so that the topic stops keeping messages
+     * for it. If the group subscribes again, it starts like a new group.
+     *
+     * @param group the consumer group
+     * @param topic the topic
+     * @return the number of messages that the group had not consumed
+     * @throws InvalidRequestException if the group does not consume the topic, or has members that subscribe to it
+     */
+    long removeTopicFromGroup(String group, String topic);
+
+    /**
      * Returns a group's lag: the topic's messages that it has not acknowledged. An acknowledgement may take a few
      * seconds to count. For a group that has consumed nothing, the whole topic counts. A message that has moved to the
      * group's retry topic no longer counts. Apache RocketMQ counts every message from the committed offset on.

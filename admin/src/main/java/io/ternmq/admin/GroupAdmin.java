@@ -35,6 +35,22 @@ public interface GroupAdmin {
     @Requires(Role.APPLICATION)
     boolean remove(@Name(Name.Of.GROUP) String name, boolean withOffsets);
 
+    /**
+     * Deletes a group's offsets and leases in one topic, so that the topic no longer keeps messages for it. Throws if
+     * the group does not consume the topic, or {@link #isSubscribed} to it.
+     *
+     * @return the number of messages that the group had not consumed
+     */
+    @Audited(
+            value = "group remove-topic",
+            parameters = {"subject", "topic"})
+    @Requires(Role.APPLICATION)
+    long removeTopic(@Name(Name.Of.GROUP) String name, @Name String topic);
+
+    /** Returns whether a connected member of the group subscribes to the topic; false for an unknown group. */
+    @Requires(Role.APPLICATION)
+    boolean isSubscribed(@Name(Name.Of.GROUP) String name, @Name String topic);
+
     @Requires(Role.APPLICATION)
     Settings settings(@Name(Name.Of.GROUP) String name);
 

@@ -22,6 +22,7 @@ public final class GroupCommandFactory {
         commands.put("set-key", () -> new CommandLine(new GroupSetKeyCommand(context)));
         commands.put("skip", () -> new CommandLine(new GroupSkipCommand(context)));
         commands.put("reset", () -> new CommandLine(new GroupResetCommand(context)));
+        commands.put("remove-topic", () -> new CommandLine(new GroupRemoveTopicCommand(context)));
         commands.put("delete", () -> new CommandLine(new GroupDeleteCommand(context)));
         return commands;
     }

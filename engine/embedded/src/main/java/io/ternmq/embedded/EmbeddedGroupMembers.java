@@ -37,10 +37,9 @@ final class EmbeddedGroupMembers {
             members.keySet().forEach(other -> member.options().requireSameFilters(other.options()));
             others = new ArrayList<>(members.values());
             members.put(member, onMembershipChange);
-            Set<String> byOffset = member.options().mode() == MemberOptions.Mode.LEASED
-                    ? Set.of()
-                    : member.options().topics().keySet();
-            listed.seen(new Pollers.Poller(group, member.name(), "this process", "java", byOffset), LISTED_MS);
+            Set<String> topics = member.options().topics().keySet();
+            boolean isByOffset = member.options().mode() != MemberOptions.Mode.LEASED;
+            listed.seen(new Pollers.Poller(group, member.name(), "this process", "java", topics, isByOffset), LISTED_MS);
         }
         others.forEach(Runnable::run);
     }

@@ -86,6 +86,7 @@ export default {
   'group mode': '设置消费模式',
   'group reset': '重置消费位点',
   'group set': '设置消费组',
+  'group remove-topic': '从消费组移除主题',
   'group skip': '跳过消息',
   'backup start': '开始备份',
   'backup stop': '停止备份',

@@ -105,6 +105,14 @@ final class GrantChecks {
                     "topics.putWithTotal" -> principal.requireManageTopic(name(call));
             case "groups.put", "groups.delete", "groups.remove", "groups.replace", "members.setMode" ->
                 principal.requireManageGroup(name(call));
+            case "groups.removeTopic", "groups.isSubscribed" -> {
+                principal.requireViewGroup(name(call));
+                principal.requireViewTopic(
+                        (String) Objects.requireNonNull(call.arguments().get(1)));
+                if (!call.operation().isRead()) {
+                    principal.requireManageGroup(name(call));
+                }
+            }
             case "messages.browse", "messages.get", "messages.byKey" -> principal.requireBrowse(name(call));
             case "deadLetters.list", "deadLetters.search", "deadLetters.get", "deadLetters.read" -> {
                 if (first == null) {

@@ -7,6 +7,7 @@ import io.ternmq.admin.GroupView.TopicProgress;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.admin.common.FairPolicy;
+import io.ternmq.admin.common.TopicRemoval;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.CoordinatedMember;
 import io.ternmq.broker.traffic.Traffic;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -98,6 +100,9 @@ public final class Groups implements GroupAdmin {
         Map<String, Set<String>> elsewhere = peers.of(List.of(name));
         if (group == null && elsewhere.containsKey(name)) {
             group = peers.absentGroups().get(name);
+        }
+        if (group == null && !consumption.topics(name).isEmpty()) {
+            group = GroupConfig.of(name); // RocketMQ's tools can delete a group without its offsets
         }
         if (group == null) {
             throw AdminErrors.unknownGroup(name);
@@ -246,6 +251,27 @@ public final class Groups implements GroupAdmin {
                 : shard.deleteGroup(name, outcome -> StateCommands.deleteGroup(name, withOffsets, outcome));
     }
 
+    @Override
+    public long removeTopic(String name, String topic) {
+        TopicRemoval.requireUnsubscribed(this, name, topic);
+        return shard.<OptionalLong>changeGroup(name, outcome -> StateCommands.removeTopic(name, topic, outcome))
+                .orElseThrow(() ->
+                        exists(name) ? TopicRemoval.notConsumed(name, topic) : AdminErrors.unknownGroup(name));
+    }
+
+    @Override
+    public boolean isSubscribed(String name, String topic) {
+        shard.principal().requireViewGroup(name);
+        shard.principal().requireViewTopic(topic);
+        ConsumerGroupView members = shard.membership().consumers(name);
+        return (members != null
+                        && members.subscriptions().stream()
+                                .anyMatch(each -> each.topic().equals(topic)))
+                || owners(name).containsKey(topic)
+                || shard.membership().pollers().of(name).stream()
+                        .anyMatch(member -> member.poller().mayConsume(topic));
+    }
+
     /** @param elsewhere the topics that groups consume in other shards */
     private GroupView view(GroupConfig group, Map<String, Set<String>> elsewhere, boolean withPartitions) {
         ConsumerGroupView members = shard.membership().consumers(group.name());
@@ -315,7 +341,8 @@ public final class Groups implements GroupAdmin {
             return members.subscriptions().stream().map(TopicSubscription::topic);
         }
         Stream<String> embedded = shard.membership().pollers().of(group).stream()
-                .flatMap(member -> member.poller().topicsByOffset().stream());
+                .filter(member -> member.poller().isByOffset())
+                .flatMap(member -> member.poller().topics().stream());
         return Stream.concat(
                 Stream.concat(embedded, owners(group).keySet().stream()),
                 consumption.of(group, List.copyOf(consumption.topics(group))).stream()

@@ -35,11 +35,17 @@ public final class Pollers {
      * @param clientId identifies it within the group
      * @param address its remote address
      * @param protocol such as {@code http} or {@code mqtt}
-     * @param topicsByOffset what an embedded broadcast consumer reads; empty for a consumer by lease
+     * @param topics its subscriptions, or else the topic of its last request; empty if not known
+     * @param isByOffset true for an embedded broadcast consumer, and false for a consumer by lease
      */
-    public record Poller(String group, String clientId, String address, String protocol, Set<String> topicsByOffset) {
+    public record Poller(
+            String group, String clientId, String address, String protocol, Set<String> topics, boolean isByOffset) {
         public Poller(String group, String clientId, String address, String protocol) {
-            this(group, clientId, address, protocol, Set.of());
+            this(group, clientId, address, protocol, Set.of(), false);
+        }
+
+        public boolean mayConsume(String topic) {
+            return topics.isEmpty() || topics.contains(topic);
         }
 
         /** Truncates the client id, which bounds the memory of an entry. */

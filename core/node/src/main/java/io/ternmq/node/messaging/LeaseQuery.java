@@ -23,7 +23,7 @@ record LeaseQuery(
     Receive admit(LocalShard shard, Client client, long waitMs) {
         var unused = BrokerServices.of(shard).consume.check(client, group, topic, Receive.ANY_QUEUE);
         if (member != null) {
-            member.seen(shard, group, waitMs);
+            member.seen(shard, group, topic, waitMs);
         }
         Receive receive = Receive.of(profile, group, subscription())
                 .count(count)

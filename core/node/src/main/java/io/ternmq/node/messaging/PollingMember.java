@@ -2,6 +2,7 @@ package io.ternmq.node.messaging;
 
 import io.ternmq.broker.member.Pollers;
 import io.ternmq.node.LocalShard;
+import java.util.Set;
 
 /**
  * A consumer without a persistent connection to the shards, as shown in member lists.
@@ -9,10 +10,10 @@ import io.ternmq.node.LocalShard;
  * @param clientId identifies the consumer within its group
  */
 public record PollingMember(Profile profile, String clientId, String address) {
-    void seen(LocalShard shard, String group, long waitMs) {
+    void seen(LocalShard shard, String group, String topic, long waitMs) {
         shard.broker()
                 .membership()
                 .pollers()
-                .seen(new Pollers.Poller(group, clientId, address, profile.protocol()), waitMs);
+                .seen(new Pollers.Poller(group, clientId, address, profile.protocol(), Set.of(topic), false), waitMs);
     }
 }

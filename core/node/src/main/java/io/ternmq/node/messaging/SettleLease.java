@@ -19,7 +19,7 @@ record SettleLease(
                 .settlements()
                 .settle(client, lease.handle(), settlement, callback.after(changed -> {
                     if (member != null && changed.status() == LeaseStatus.DONE) {
-                        member.seen(shard, lease.group(), 0);
+                        member.seen(shard, lease.group(), lease.topic(), 0);
                     }
                     callback.onSuccess(changed);
                 }));

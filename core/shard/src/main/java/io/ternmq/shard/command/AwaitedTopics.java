@@ -43,6 +43,21 @@ public final class AwaitedTopics {
         StateCommands.putSetting(decision, key, value);
     }
 
+    static void remove(Decision decision, String group, String topic) {
+        Set<String> topics = of(decision, group);
+        if (!topics.remove(topic)) {
+            return;
+        }
+        if (topics.isEmpty()) {
+            removeGroup(decision, group);
+        } else {
+            decision.state()
+                    .settings()
+                    .decidePut(new SettingKey(NAMESPACE, group), String.join(" ", topics))
+                    .ifPresent(decision::append);
+        }
+    }
+
     static void removeGroup(Decision decision, String group) {
         decision.state()
                 .settings()

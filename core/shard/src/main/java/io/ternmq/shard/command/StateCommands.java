@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -149,6 +150,26 @@ public final class StateCommands {
             deleteOffsets(decision, group);
         }
         return deleted.isPresent();
+    }
+
+    /**
+     * Ends a group's consumption of a topic. The result is the backlog that it gives up; empty if it did not consume the
+     * topic in this shard.
+     */
+    public static Command removeTopic(String group, String topic, Outcome<OptionalLong> outcome) {
+        return StateCommand.write(outcome, d -> {
+            boolean hasOffsets = d.progress().topics(group).contains(topic);
+            boolean isConsumed = hasOffsets || AwaitedTopics.contains(d, group, topic);
+            if (!isConsumed && d.state().groups().get(group) == null) {
+                return OptionalLong.empty();
+            }
+            d.requireSpace(2L * Decision.RECORDS_BYTES);
+            long backlog = hasOffsets ? UnconsumedMessages.discardTopic(d, group, topic) : 0;
+            AwaitedTopics.remove(d, group, topic);
+            d.append(new OffsetsDeleted(group, topic));
+            d.progress().discard(group, topic);
+            return isConsumed ? OptionalLong.of(backlog) : OptionalLong.empty();
+        });
     }
 
     /** Deletes the offsets of a deleted group as part of another command. */

@@ -29,12 +29,20 @@ public final class UnconsumedMessages {
     /** Counts the backlog of a group that is being deleted with its offsets. */
     static void discardGroup(Decision decision, String group) {
         for (String name : decision.progress().topics(group)) {
-            Topic topic = decision.state().topics().get(name);
-            for (int queueId = 0; topic != null && queueId < topic.queueCount(); queueId++) {
-                long end = decision.nextOffset(topic.queueNo(queueId));
-                decision.discarded(DiscardReason.GROUP_DELETED, count(decision, group, topic, queueId, end));
-            }
+            long unused = discardTopic(decision, group, name);
         }
+    }
+
+    /** Counts and returns the backlog of a group whose offsets in a topic are being deleted. */
+    static long discardTopic(Decision decision, String group, String name) {
+        Topic topic = decision.state().topics().get(name);
+        long backlog = 0;
+        for (int queueId = 0; topic != null && queueId < topic.queueCount(); queueId++) {
+            long end = decision.nextOffset(topic.queueNo(queueId));
+            backlog += Math.max(0, count(decision, group, topic, queueId, end));
+        }
+        decision.discarded(DiscardReason.GROUP_DELETED, backlog);
+        return backlog;
     }
 
     private static long count(Decision decision, String group, Topic topic, int queueId, long end) {

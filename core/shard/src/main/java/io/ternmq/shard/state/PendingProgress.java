@@ -275,6 +275,10 @@ public final class PendingProgress {
         discard(key -> key.group.equals(group));
     }
 
+    public void discard(String group, String topic) {
+        discard(key -> key.group.equals(group) && key.topic.equals(topic));
+    }
+
     public void discardTopic(String topic) {
         discard(key -> key.topic.equals(topic));
     }

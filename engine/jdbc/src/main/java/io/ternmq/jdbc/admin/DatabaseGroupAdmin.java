@@ -6,6 +6,7 @@ import io.ternmq.admin.GroupView;
 import io.ternmq.admin.GroupView.PartitionProgress;
 import io.ternmq.admin.GroupView.TopicProgress;
 import io.ternmq.admin.Page;
+import io.ternmq.admin.common.TopicRemoval;
 import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
 import io.ternmq.jdbc.consume.LiveMember;
@@ -185,6 +186,23 @@ record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
         Rejections.requireDefault("withOffsets", withOffsets, true);
         return context.catalog().findGroup(name).isPresent()
                 && context.await(context.parts().topics().deleteGroup(name));
+    }
+
+    @Override
+    public long removeTopic(String name, String topic) {
+        Group group = context.catalog().group(name);
+        TopicRemoval.requireUnsubscribed(this, name, topic);
+        context.await(context.parts().consumers().checkpoint());
+        long backlog = context.await(context.parts().topics().removeTopic(group, topic))
+                .orElseThrow(() -> TopicRemoval.notConsumed(name, topic));
+        context.rates().forget(name);
+        return backlog;
+    }
+
+    @Override
+    public boolean isSubscribed(String name, String topic) {
+        return context.progress().members().getOrDefault(name, List.of()).stream()
+                .anyMatch(member -> member.filters().containsKey(topic));
     }
 
     @Override

@@ -52,8 +52,13 @@ public record FailureRows(Dialect dialect) {
         // Checked after the write, so that a concurrent deletion cannot leave the entry behind.
         String claim = "SELECT grp FROM tern_claim WHERE grp = ? AND part = ?";
         if (dialect.number(connection, claim, group, part).isEmpty()) {
-            delete(connection, group + "/" + part);
+            delete(connection, group, part);
         }
+    }
+
+    /** Call after deleting the claim. */
+    void delete(Connection connection, int group, int part) throws SQLException {
+        delete(connection, group + "/" + part);
     }
 
     /** Call after deleting the group's claims. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -333,7 +334,7 @@ public final class JdbcTopics {
                 dialect.update(connection, "DELETE FROM tern_part WHERE id = ?", part.id());
                 waitingCount +=
                         dialect.deleteUnlocked(connection, "tern_waiting", List.of("seq"), "part = " + part.id());
-                deleteProgress(connection, "part", part.id());
+                deleteProgress(connection, "part = " + part.id());
                 new FailureRows(dialect).deletePartition(connection, part.id());
             }
             topicAttributes.delete(connection, topic.id());
@@ -576,7 +577,7 @@ public final class JdbcTopics {
             long owedCount = discards.owedTo(connection, group);
             groups.remove(name);
             boolean deleted = dialect.update(connection, "DELETE FROM tern_grp WHERE id = ?", group.id()) == 1;
-            deleteProgress(connection, "grp", group.id());
+            deleteProgress(connection, "grp = " + group.id());
             new FailureRows(dialect).deleteGroup(connection, group.id());
             groupAttributes.delete(connection, group.id());
             if (dialect.version() >= 3) {
@@ -591,9 +592,40 @@ public final class JdbcTopics {
         });
     }
 
-    /** @param column {@code grp} or {@code part}, depending on what the number identifies */
-    private void deleteProgress(Connection connection, String column, int number) throws SQLException {
-        dialect.deleteUnlocked(connection, "tern_once", Dialect.ONCE_KEY, column + " = " + number);
+    /**
+     * Deletes a group's progress in one topic.
+     *
+     * @return the backlog that the group gives up; empty if it did not consume the topic
+     */
+    public CompletableFuture<OptionalLong> removeTopic(Group group, String name) {
+        return session.submitChange("removing topic '" + name + "' from group '" + group.name() + "'", connection -> {
+            JdbcTopic topic = load(connection, name);
+            var discards = new DiscardRows(dialect);
+            Map<Integer, Long> offsets = topic == null
+                    ? null
+                    : discards.committed(connection, topic.id()).get(group.name());
+            if (topic == null || offsets == null) {
+                return OptionalLong.empty();
+            }
+            long owedCount = 0;
+            for (JdbcPartition part : topic.parts()) {
+                owedCount += DiscardRows.unconsumed(part, part.end(connection, dialect), offsets);
+            }
+            String ids = topic.parts().stream()
+                    .map(part -> Integer.toString(part.id()))
+                    .collect(Collectors.joining(", "));
+            deleteProgress(connection, "grp = " + group.id() + " AND part IN (" + ids + ")");
+            for (int part : offsets.keySet()) {
+                new FailureRows(dialect).delete(connection, group.id(), part);
+            }
+            discards.add(connection, DiscardReason.GROUP_DELETED, owedCount);
+            return OptionalLong.of(owedCount);
+        });
+    }
+
+    /** @param condition on the columns {@code grp} and {@code part} */
+    private void deleteProgress(Connection connection, String condition) throws SQLException {
+        dialect.deleteUnlocked(connection, "tern_once", Dialect.ONCE_KEY, condition);
         List<String> tables = new ArrayList<>(List.of("tern_claim", "tern_answered"));
         if (dialect.appendsCheckpoints()) {
             tables.add("tern_note");
@@ -602,7 +634,7 @@ public final class JdbcTopics {
             tables.add("tern_offer");
         }
         for (String table : tables) {
-            dialect.update(connection, "DELETE FROM " + table + " WHERE " + column + " = ?", number);
+            dialect.update(connection, "DELETE FROM " + table + " WHERE " + condition);
         }
     }
 }

@@ -213,6 +213,11 @@ public final class TranslatedAdmin implements Admin {
     }
 
     @Override
+    public long removeTopicFromGroup(String group, String topic) {
+        return calls.change(admin -> admin.groups().removeTopic(group, topic));
+    }
+
+    @Override
     public Lag lag(String group, String topic) {
         return Awaiting.get(engine.lag(group, topic));
     }

@@ -112,6 +112,15 @@ public final class GroupResource {
                         .requires(RequiredRole.LOGIN)
                         .returns(
                                 GroupView.class, (call, admin) -> admin.groups().delete(call.path("group"))),
+                Operation.delete(
+                                GROUP + "/topics/{topic}",
+                                "Deletes a group's offsets in one topic, which then keeps no messages for the group."
+                                        + " Rejected while members subscribe to the topic.")
+                        .requires(RequiredRole.LOGIN)
+                        .returns(GroupView.class, (call, admin) -> {
+                            long unused = admin.groups().removeTopic(call.path("group"), call.path("topic"));
+                            return admin.groups().get(call.path("group"));
+                        }),
                 Operation.get(GROUP + "/members", "Lists the connected members of a group.")
                         .requires(RequiredRole.LOGIN)
                         .returnsList(

@@ -228,6 +228,20 @@ class AdminCommandsTest {
     }
 
     @Test
+    void aTopicIsRemovedFromAGroup() throws Exception {
+        start();
+        tern.succeed("pub orders --body x --count 3");
+        tern.succeed("group create billing");
+        tern.succeed("group reset billing --topic orders --to earliest");
+
+        tern.succeed("group remove-topic billing orders");
+
+        assertThat(tern.out()).contains("orders is removed from group billing, which had not consumed 3 messages");
+        tern.fail("group remove-topic billing orders");
+        assertThat(tern.err()).contains("topic: orders (expected: one that the group billing consumes)");
+    }
+
+    @Test
     void fairKeysAreSetListedMeasuredAndExported() throws Exception {
         start();
         tern.succeed("group create render");

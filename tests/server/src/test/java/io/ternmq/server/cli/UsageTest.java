@@ -40,6 +40,7 @@ class UsageTest {
                 "topic set",
                 "group create",
                 "group set",
+                "group remove-topic",
                 "group delete",
                 "timer list",
                 "timer move",

@@ -5,6 +5,7 @@ import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.Merges;
 import io.ternmq.admin.Page;
+import io.ternmq.admin.common.TopicRemoval;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -62,6 +63,17 @@ final class AllGroups implements GroupAdmin {
         return groups.remove(
                 admin -> admin.groups().remove(name, withOffsets),
                 admin -> admin.groups().settings(name));
+    }
+
+    @Override
+    public long removeTopic(String name, String topic) {
+        TopicRemoval.requireUnsubscribed(this, name, topic); // before any shard changes, since only one may know a member
+        return calls.broadcast(admin -> admin.groups().removeTopic(name, topic), Long::sum);
+    }
+
+    @Override
+    public boolean isSubscribed(String name, String topic) {
+        return calls.merged(admin -> admin.groups().isSubscribed(name, topic), Boolean::logicalOr);
     }
 
     @Override

@@ -1,0 +1,197 @@
+package io.ternmq.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.Admin;
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Message;
+import io.ternmq.MessageSelection;
+import io.ternmq.Subscription;
+import io.ternmq.TernMQ;
+import io.ternmq.TopicSettings;
+import io.ternmq.admin.GroupView;
+import io.ternmq.admin.ServerAdmin;
+import io.ternmq.contract.RetentionContractTest.Setup;
+import io.ternmq.jdbc.server.DatabaseKind;
+import io.ternmq.runtime.EngineMQ;
+import io.ternmq.server.TernServer;
+import io.ternmq.server.settings.SettingsReader;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A group holds the messages that it has not consumed, and gives them up in the same ways on every engine. */
+class HoldContractTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final AtomicInteger NUMBER = new AtomicInteger();
+    private static final Map<Setup, TernMQ> QUEUES = new EnumMap<>(Setup.class);
+    private static final Deque<AutoCloseable> OPENED = new ArrayDeque<>();
+
+    /** Fixed, because shards find each other by their ports; above those of {@link RetentionContractTest}. */
+    private static final int PORT = 14_440;
+
+    @TempDir
+    static Path folder;
+
+    private final String topic = "held" + NUMBER.incrementAndGet();
+    private final String group = "billing-" + topic;
+    private TernMQ mq;
+    private Admin admin;
+    private ServerAdmin server;
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @ParameterizedTest
+    @EnumSource(names = {"MEMORY", "SERVER", "SHARDS", "POSTGRESQL", "MARIADB"})
+    @interface OnEachEngine {}
+
+    private void open(Setup setup) throws Exception {
+        if (!QUEUES.containsKey(setup)) {
+            QUEUES.put(setup, start(setup));
+            OPENED.push(QUEUES.get(setup));
+        }
+        mq = PatientSends.of(QUEUES.get(setup));
+        admin = mq.admin();
+        server = EngineMQ.engineOf(QUEUES.get(setup)).serverAdmin();
+    }
+
+    private static TernMQ start(Setup setup) throws Exception {
+        return switch (setup) {
+            case MEMORY -> TernMQ.open("mem:");
+            case SERVER, SHARDS -> {
+                TernServer started = TernServer.start(new SettingsReader()
+                        .text("data.dir", folder.resolve(setup.name()).toString(), "test")
+                        .text("nameserver.port", "0", "test")
+                        .text("broker.port", setup == Setup.SERVER ? "0" : Integer.toString(PORT), "test")
+                        .text("server.shards", setup == Setup.SERVER ? "1" : "2", "test")
+                        .text("grpc.enabled", "false", "test")
+                        .text("mqtt.enabled", "false", "test")
+                        .text("http.enabled", "false", "test")
+                        .settings());
+                OPENED.push(started);
+                yield RemoteServer.queueAt("tern://127.0.0.1:" + started.nameServerPort())
+                        .open();
+            }
+            default ->
+                DatabaseQueue.of(DatabaseKind.valueOf(setup.name()), "held_")
+                        .set("poll", "20ms")
+                        .set("beat", "1s")
+                        .open();
+        };
+    }
+
+    @AfterAll
+    static void closeAll() throws Exception {
+        while (!OPENED.isEmpty()) {
+            OPENED.pop().close();
+        }
+    }
+
+    @OnEachEngine
+    void removingATopicFromAGroupEndsThatHoldAlone(Setup setup) throws Exception {
+        open(setup);
+        String other = topic + "-other";
+        send(topic, 6);
+        send(other, 2);
+        position(group, topic, Instant.EPOCH);
+        position(group, other, Instant.EPOCH);
+        position(group + "-done", topic, Instant.MAX);
+        double discardedBefore = discardedWithGroups();
+
+        assertThat(admin.removeTopicFromGroup(group, topic)).isEqualTo(6);
+
+        assertThat(server.groups().get(group).topics())
+                .map(GroupView.TopicProgress::topic)
+                .contains(other)
+                .doesNotContain(topic);
+        eventually(() -> assertThat(discardedWithGroups()).isEqualTo(discardedBefore + 6));
+        admin.configureTopic(topic, TopicSettings::retainUntilConsumed);
+        eventually(() -> assertThat(stored(topic)).isZero());
+        assertThatThrownBy(() -> admin.removeTopicFromGroup(group, topic))
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining("one that the group " + group + " consumes");
+        assertThatThrownBy(() -> admin.removeTopicFromGroup("nobody", topic))
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining("nobody");
+    }
+
+    @OnEachEngine
+    void aTopicIsNotRemovedWhileAMemberSubscribesToIt(Setup setup) throws Exception {
+        open(setup);
+        String former = topic + "-former";
+        send(topic, 1);
+        send(former, 1);
+        position(group, former, Instant.EPOCH);
+        Subscription consumer =
+                mq.consumer(group).on(topic, message -> {}).start();
+        try (consumer) {
+            eventually(() -> assertThat(admin.lag(group, topic).messages()).isZero());
+
+            assertThatThrownBy(() -> admin.removeTopicFromGroup(group, topic))
+                    .isInstanceOf(InvalidRequestException.class)
+                    .hasMessageContaining("has members that subscribe to " + topic);
+            assertThat(admin.removeTopicFromGroup(group, former)).isOne();
+        }
+        eventually(() -> assertThat(server.groups().isSubscribed(group, topic)).isFalse());
+        assertThat(admin.removeTopicFromGroup(group, topic)).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SERVER", "SHARDS"}) // a database deletes no group without its offsets
+    void deletingAGroupOfWhichOnlyOffsetsAreLeftEndsItsHold(Setup setup) throws Exception {
+        open(setup);
+        send(topic, 6);
+        position(group, topic, Instant.EPOCH);
+        position(group + "-done", topic, Instant.MAX);
+        assertThat(server.groups().remove(group, false)).isTrue();
+
+        assertThat(server.groups().delete(group).lagMessages()).isEqualTo(6);
+
+        admin.configureTopic(topic, TopicSettings::retainUntilConsumed);
+        eventually(() -> assertThat(stored(topic)).isZero());
+    }
+
+    /** Creates the topic with one partition in each shard. */
+    private void send(String name, int count) {
+        admin.putTopic(name, 1);
+        IntStream.range(0, count).forEach(i -> mq.send(Message.to(name).body("m" + i)));
+    }
+
+    private void position(String name, String consumed, Instant from) {
+        admin.configureGroup(name, UnaryOperator.identity());
+        admin.reset(name, consumed, from);
+    }
+
+    private long stored(String name) {
+        return admin.messages(name).browse(MessageSelection.ALL).count();
+    }
+
+    private double discardedWithGroups() {
+        return server.monitor().metrics().stream()
+                .flatMap(snapshot -> snapshot.families().stream())
+                .filter(family -> family.name().equals("ternmq_discarded_messages"))
+                .flatMap(family -> family.samples().stream())
+                .filter(sample -> sample.labels().contains("group-deleted"))
+                .mapToDouble(sample -> sample.value())
+                .sum();
+    }
+
+    private static void eventually(ThrowingRunnable assertion) {
+        await().atMost(PATIENCE).pollDelay(Duration.ZERO).untilAsserted(assertion);
+    }
+}
