@@ -26,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -81,6 +82,30 @@ class SendAndPullTest {
         assertThat(record.bornHost().port()).isEqualTo(client.port());
         assertThat(record.storeHost().port()).isEqualTo(broker.server().brokerPort());
         assertThat(OffsetMessageId.decode(sent.getRequired("msgId")).position()).isEqualTo(record.position());
+    }
+
+    @Test
+    void aConsumerThatKeepsItsOffsetSkipsNothingOfARecreatedTopic() {
+        Map<String, Object> queue = Map.of("consumerGroup", "g", "topic", "orders", "queueId", 0);
+        Map<String, Object> commit = new HashMap<>(queue);
+        commit.put("commitOffset", 1);
+        BrokerFixture.send(client, "orders", 0, "old", Map.of());
+        client.ask(RequestCode.PULL_MESSAGE, BrokerFixture.pullFields("g", "orders", 0, 0));
+        client.ask(RequestCode.DELETE_TOPIC_IN_BROKER, Map.of("topic", "orders"));
+        BrokerFixture.send(client, "orders", 0, "first", Map.of());
+        BrokerFixture.send(client, "orders", 0, "second", Map.of());
+
+        client.ask(RequestCode.UPDATE_CONSUMER_OFFSET, commit);
+        RemotingFrame stale = client.ask(RequestCode.PULL_MESSAGE, BrokerFixture.pullFields("g", "orders", 0, 1));
+
+        assertThat(client.ask(RequestCode.QUERY_CONSUMER_OFFSET, queue).getLong("offset"))
+                .isZero();
+        assertThat(stale.code()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
+        assertThat(stale.getLong("nextBeginOffset")).isZero();
+        assertThat(records(client.ask(RequestCode.PULL_MESSAGE, BrokerFixture.pullFields("g", "orders", 0, 0))))
+                .hasSize(2);
+        assertThat(records(client.ask(RequestCode.PULL_MESSAGE, BrokerFixture.pullFields("g", "orders", 0, 1))))
+                .hasSize(1);
     }
 
     @Test

@@ -111,8 +111,10 @@ public final class ConsumeService {
 
     private void commit(Client client, OffsetReadRequest request, @Nullable QueueClaim claim) {
         if (request.committed() != OffsetReadRequest.NOTHING_COMMITTED) {
-            CommittedOffset offset =
-                    new CommittedOffset(request.group(), request.topic(), request.queueId(), request.committed());
+            long valid = broker.catalog()
+                    .epochs(request.topic(), request.queueId())
+                    .truncate(request.committed(), request.epoch());
+            CommittedOffset offset = new CommittedOffset(request.group(), request.topic(), request.queueId(), valid);
             // If the shard is too busy, the commit is dropped; the client soon sends another.
             guard.beforeCommit(client, offset, IGNORED, () -> {
                 boolean unused = client.submit(broker.queueOwnership().commit(offset, claim, Outcome.ignored()));

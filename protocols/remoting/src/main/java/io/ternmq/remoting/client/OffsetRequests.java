@@ -10,6 +10,7 @@ import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.remoting.connection.PulledPositions;
 import java.util.function.Consumer;
 
 /** Handles consumers' requests for committed offsets and queue offsets. */
@@ -22,14 +23,14 @@ public final class OffsetRequests {
         String group = request.getRequired("consumerGroup");
         String topic = request.getRequired("topic");
         int queueId = request.getInt("queueId");
-        long offset = exchange.messaging()
-                .validOffset(
-                        exchange.connection(),
-                        exchange.shard(),
-                        topic,
-                        queueId,
-                        request.getLong("commitOffset"),
-                        request.getInt(EpochHistory.FIELD, EpochHistory.NO_EPOCH));
+        long given = request.getLong("commitOffset");
+        int epoch = request.getInt(
+                EpochHistory.FIELD,
+                exchange.connection()
+                        .pulledPositions()
+                        .epochOfCommit(new PulledPositions.Queue(group, topic, queueId), given));
+        long offset =
+                exchange.messaging().validOffset(exchange.connection(), exchange.shard(), topic, queueId, given, epoch);
         exchange.messaging()
                 .commit(exchange.connection(), exchange.shard(), group, topic, queueId, offset, exchange.thenSucceed());
     }

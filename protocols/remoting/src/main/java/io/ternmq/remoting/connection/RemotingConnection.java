@@ -74,6 +74,7 @@ public final class RemotingConnection implements Caller {
     private final CountedConnection counted;
     private final MemoryLimit.Share outbound;
     private final BiConsumer<RemotingConnection, RemotingFrame> receiver;
+    private @Nullable PulledPositions pulledPositions;
     private @Nullable ByteBuf buffer;
     private boolean unflushed;
     private boolean readPaused;
@@ -135,6 +136,18 @@ public final class RemotingConnection implements Caller {
     @Override
     public ShardBindings bindings() {
         return bindings;
+    }
+
+    /** A consumer keeps one long poll for each of its queues, so the same limit applies. */
+    public PulledPositions pulledPositions() {
+        if (pulledPositions == null) {
+            pulledPositions = new PulledPositions(
+                    loop.shard().memory(), loop.admission().limits().waitingPullsMax());
+            if (disconnected) {
+                pulledPositions.close();
+            }
+        }
+        return pulledPositions;
     }
 
     /** Sets the address that a proxy has reported, which precedes the first request. */
@@ -572,6 +585,9 @@ public final class RemotingConnection implements Caller {
         counted.close();
         throttledResponses.writeAll();
         outbound.close();
+        if (pulledPositions != null) {
+            pulledPositions.close();
+        }
         endSendPause();
         deferredFrames.forEach(RemotingFrame::release);
         deferredFrames.clear();

@@ -9,6 +9,7 @@ import io.ternmq.protocol.remoting.PullRedirect;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.remoting.connection.PulledPositions;
 import io.ternmq.remoting.context.RecordBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class PullResponseBuilder
         implements ResponseCollector<RecordBuffer, OffsetReadResult>, ResponseCollector.Redirectable {
     private final Exchange exchange;
+    private final PulledPositions.Queue queue;
     private final long offset;
     private final boolean isOwnClient;
     private final boolean isBatched;
@@ -26,13 +28,20 @@ final class PullResponseBuilder
     private int nextBrokerId;
     private @Nullable String nextAddress;
 
-    PullResponseBuilder(Exchange exchange, long offset, boolean isOwnClient, int codecs, @Nullable String zone) {
+    PullResponseBuilder(
+            Exchange exchange,
+            PulledPositions.Queue queue,
+            long offset,
+            boolean isOwnClient,
+            int codecs,
+            @Nullable String zone) {
         this.codecs = codecs;
         this.zone = zone;
         this.isOwnClient = isOwnClient;
         // No batches via the external address, because the gateway must rewrite each full record.
         this.isBatched = isOwnClient && exchange.connection().externalAddress() == null;
         this.exchange = exchange;
+        this.queue = queue;
         this.offset = offset;
     }
 
@@ -76,6 +85,9 @@ final class PullResponseBuilder
 
     @Override
     public void onSuccess(OffsetReadResult end) {
+        if (!isOwnClient && end.kind() != OffsetReadResult.Kind.OUT_OF_RANGE) {
+            exchange.connection().pulledPositions().onPulled(queue, end.epochs().current(), end.nextOffset());
+        }
         exchange.begin(code(end.kind()), null)
                 .field(PullRedirect.BROKER_ID, nextBrokerId)
                 .field(PullRedirect.ADDRESS, nextAddress)

@@ -12,6 +12,7 @@ import io.ternmq.protocol.remoting.PullRedirect;
 import io.ternmq.protocol.remoting.PullRequest;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.remoting.connection.Exchange;
+import io.ternmq.remoting.connection.PulledPositions;
 import io.ternmq.remoting.connection.RemotingHandler;
 
 /** Handles pull requests, which read messages by offset. */
@@ -32,7 +33,10 @@ public final class RemotingPullHandler implements RemotingHandler {
         // Before the lookup, which would otherwise report a forbidden topic as not subscribed.
         exchange.connection().principal().requireReceive(pull.topic(), pull.consumerGroup());
         boolean isOwnClient = "true".equals(request.get(RecordBatchLayout.FIELD));
-        int epoch = isOwnClient ? request.getInt(EpochHistory.FIELD, EpochHistory.NO_EPOCH) : EpochHistory.NO_EPOCH;
+        var queue = new PulledPositions.Queue(pull.consumerGroup(), pull.topic(), pull.queueId());
+        int epoch = isOwnClient
+                ? request.getInt(EpochHistory.FIELD, EpochHistory.NO_EPOCH)
+                : exchange.connection().pulledPositions().epochOfPull(queue, pull.queueOffset());
         int codecs = isOwnClient ? request.getInt(BatchCompression.FIELD, 0) : 0;
         String zone = request.get(PullRedirect.ZONE);
         subscriptions.find(
@@ -43,7 +47,8 @@ public final class RemotingPullHandler implements RemotingHandler {
                                 exchange.connection(),
                                 exchange.shard(),
                                 toRead(pull, subscription).epoch(epoch),
-                                new PullResponseBuilder(exchange, pull.queueOffset(), isOwnClient, codecs, zone)));
+                                new PullResponseBuilder(
+                                        exchange, queue, pull.queueOffset(), isOwnClient, codecs, zone)));
     }
 
     private static Read toRead(PullRequest pull, TopicSubscription subscription) {
