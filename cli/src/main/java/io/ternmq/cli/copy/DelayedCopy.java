@@ -156,12 +156,8 @@ final class DelayedCopy {
         Engine engine = sides.to().engine();
         OutgoingMessage message =
                 content.copy(sides.to(), delayed.topic(), Instant.ofEpochMilli(delayed.dueMs()), added);
-        String jobKey = stored.reserved().get(PropertyNames.JOB_KEY);
-        // Neither a retry nor a due job is pending, so they must not replace the job that is.
-        if (jobKey != null
-                && reserved.isEmpty()
-                && delayed.dueMs() > engine.clock().millis()) {
-            message = MessageContent.asJob(message, JobRequest.Action.REPLACE, jobKey);
+        if (reserved.isEmpty()) { // a retry is not pending, so it must not replace the job that is
+            message = MessageContent.withJobKey(message, delayed, JobRequest.Action.REPLACE, sides.to());
         }
         topic.prepareSend();
         inFlight.add(sides.to()

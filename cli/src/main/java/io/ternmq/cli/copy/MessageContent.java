@@ -96,8 +96,18 @@ record MessageContent(
                 new OutgoingMessage.Original(sentMs, flag));
     }
 
-    /** Returns a delayed copy that is pending under a job key. */
-    static OutgoingMessage asJob(OutgoingMessage copy, JobRequest.Action action, String jobKey) {
+    /**
+     * Returns the copy of a delayed message, under its job key if it has one. A job that is due is not pending any
+     * more, so its copy leaves the key to the job that is.
+     *
+     * @param action what to do if the target has a job with that key
+     */
+    static OutgoingMessage withJobKey(
+            OutgoingMessage copy, CopySource.Delayed delayed, JobRequest.Action action, CopyEndpoint to) {
+        String jobKey = delayed.message().reserved().get(PropertyNames.JOB_KEY);
+        if (jobKey == null || delayed.dueMs() <= to.engine().clock().millis()) {
+            return copy;
+        }
         return new OutgoingMessage(
                 copy.id(),
                 copy.message(),

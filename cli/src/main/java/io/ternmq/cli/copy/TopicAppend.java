@@ -62,11 +62,17 @@ public final class TopicAppend {
     /** The checksums of the target's messages afterwards. */
     private HashMultiset appended = present;
 
+    /** By job key, the target's newest job, apart from copies. */
+    private final Map<String, Job> newestJobs = new HashMap<>();
+
     private long cancelledCount;
+    private long replacedCount;
     private long delayedCount;
     private long strayCount;
     private long count;
     private long missingCount;
+
+    private record Job(long storedMs, boolean isPending) {}
 
     /** One source, or one shard of it. */
     public record Source(CopySource catalog, CopyEndpoint endpoint) {}
@@ -93,7 +99,7 @@ public final class TopicAppend {
     }
 
     /**
-     * Takes only the sources' ends, for a target that shares their beginnings. Moves no group, and keeps job keys.
+     * Takes only the sources' ends, for a target that shares their beginnings. Moves no group.
      *
      * @param timesMs by source, the time until which the target has the same log; a source without one is new
      */
@@ -204,6 +210,9 @@ public final class TopicAppend {
             notices.accept(cancelledCount + " delayed messages were cancelled after the restore point, and stay"
                     + " cancelled; to get them, recover the topic under another name with --as");
         }
+        if (replacedCount > 0) {
+            notices.accept(replacedCount + " jobs were left out, because their keys have been scheduled again since");
+        }
         if (isCreated) {
             definitions.set(target, settings);
         } else {
@@ -283,21 +292,55 @@ public final class TopicAppend {
         if (to.admin(admin -> admin.timers().counts()).getOrDefault(target, 0L) > 0) {
             to.forEachTimer(timer -> {
                 if (timer.topic().equals(target)) {
-                    add.accept(CopiedMessages.stored(timer));
+                    StoredMessage pending = CopiedMessages.stored(timer);
+                    add.accept(pending);
+                    noteJob(pending, true);
                 }
             });
         }
         for (Partition partition : to.partitions(target, PartitionView::readable)) {
             long unused = to.readFrom(
-                    partition, firstOffset(to, partition, sinceMs.isEmpty() ? 0 : Collections.min(sinceMs)), add);
+                    partition,
+                    firstOffset(to, partition, sinceMs.isEmpty() ? 0 : Collections.min(sinceMs)),
+                    add.andThen(message -> noteJob(message, false)));
         }
         return new HashMultiset(hashes.build());
     }
 
+    private void noteJob(StoredMessage message, boolean isPending) {
+        String key = message.reserved().get(PropertyNames.JOB_KEY);
+        if (key != null && sinceMs.isEmpty() && CopyMark.of(message) == null) {
+            newestJobs.merge(
+                    key,
+                    new Job(message.storedAt().toEpochMilli(), isPending),
+                    (one, other) -> other.storedMs > one.storedMs ? other : one);
+        }
+    }
+
+    /**
+     * Returns whether the target has got a job with this one's key while this one would have been pending. A restored
+     * source delivers its overdue jobs as it opens, and their time of storage is then no longer that of the send.
+     */
+    private boolean isReplaced(StoredMessage message, boolean isPending) {
+        Job newer = newestJobs.get(message.reserved().get(PropertyNames.JOB_KEY));
+        if (newer == null) {
+            return false;
+        }
+        return isPending
+                ? newer.isPending || newer.storedMs > message.storedAt().toEpochMilli()
+                : newer.isPending
+                        && newer.storedMs
+                                < MessageProperties.number(message.reserved().get(PropertyNames.TIMER_OUT_MS), 0);
+    }
+
     /** Counts a message of the source. Each message of the target stands for at most one. */
-    private boolean isMissing(StoredMessage message, MessageContent content) {
-        count++;
+    private boolean isMissing(StoredMessage message, MessageContent content, boolean isPending) {
         boolean isMissing = !present.take(content.fingerprint()) && !appended.take(content.checksum());
+        if (isMissing && isReplaced(message, isPending)) {
+            replacedCount++;
+            return false;
+        }
+        count++;
         if (isMissing) {
             missingCount++;
             onMissing.accept(message);
@@ -311,6 +354,7 @@ public final class TopicAppend {
         count = 0;
         missingCount = 0;
         cancelledCount = 0;
+        replacedCount = 0;
         // Stored messages come first, so that no overdue timer gets ahead of the groups' positions. Those that the
         // source delivers meanwhile are found afterwards.
         Map<Partition, Long> next = new HashMap<>();
@@ -327,7 +371,7 @@ public final class TopicAppend {
                     && delayed.add(content.fingerprint())
                     && isWanted(timer.message())
                     && timer.message().storedAt().toEpochMilli() >= sinceMs(source)
-                    && isMissing(timer.message(), content)
+                    && isMissing(timer.message(), content, true)
                     && layout != null) {
                 sendDelayed(source, timer, content, layout);
             }
@@ -345,7 +389,7 @@ public final class TopicAppend {
                 var content = MessageContent.of(stored);
                 if (delayed.remove(content.fingerprint())
                         || !isWanted(stored)
-                        || !isMissing(stored, content)
+                        || !isMissing(stored, content, false)
                         || layout == null) {
                     return;
                 }
@@ -374,17 +418,11 @@ public final class TopicAppend {
         Partition partition = timer.partition();
         OutgoingMessage copy = content.copy(
                 to, target, Instant.ofEpochMilli(timer.dueMs()), content.mark(CopyMark.DELAYED + topic, timer.dueMs()));
-        String jobKey = timer.message().reserved().get(PropertyNames.JOB_KEY);
+        // The target may have scheduled the key again since, which is the later wish.
         send(
                 layout.place(
                         partition == null ? null : qualified(source, partition), content.routing(target), content.id()),
-                List.of(
-                        jobKey == null
-                                        || sinceMs.isEmpty()
-                                        || timer.dueMs() <= to.engine().clock().millis()
-                                ? copy
-                                // The target may have scheduled the key again since, which is the later wish.
-                                : MessageContent.asJob(copy, JobRequest.Action.SKIP, jobKey)));
+                List.of(MessageContent.withJobKey(copy, timer, JobRequest.Action.SKIP, to)));
         delayedCount++;
         if (inFlight.size() >= IN_FLIGHT_MAX || content.body().length > BATCH_BYTES / IN_FLIGHT_MAX) {
             flush();
