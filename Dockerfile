@@ -2,7 +2,12 @@
 #
 #   ./tern version && docker build -t ternmq .        # the first command builds what goes into the image
 #
-# docs/operate/deploy.md says how to run it.
+# Clients must log in. The first start creates an administrator, whose credentials are in /data:
+#
+#   docker run --init --name mq -v mq:/data ternmq
+#   docker exec mq tern pub orders --body hello --credentials admin.credentials      # in a second terminal
+#
+# docs/operate/deploy.md has the details.
 
 # Any image with bash and a Java runtime, 17 or newer: --build-arg JAVA_IMAGE=…
 ARG JAVA_IMAGE=eclipse-temurin:21-jre

@@ -1,4 +1,7 @@
-# One server: docker compose -f deploy/compose.yaml up -d
+# One server, and a first message. Clients must log in, and the first start creates the administrator.
+#
+#   docker compose -f deploy/compose.yaml up -d --wait
+#   docker compose -f deploy/compose.yaml exec ternmq tern pub orders --body hello --credentials admin.credentials
 name: ternmq
 
 services:
@@ -18,7 +21,7 @@ services:
       TERN_ADMIN_URL: http://127.0.0.1:8080 # for 'tern doctor' and the like
       TERN_ADMIN_TOKEN_FILE: /data/http-token
     mem_limit: 640m # the heap and 384 MB
-    ports: # this machine alone gets in: create users before you remove 127.0.0.1
+    ports: # remove 127.0.0.1 for clients on other machines
       - 127.0.0.1:9876:9876
       - 127.0.0.1:10911:10911
       - 127.0.0.1:10909:10909

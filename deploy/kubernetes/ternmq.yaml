@@ -69,9 +69,10 @@ spec:
         - --set=http.host-names=ternmq,ternmq.$(NAMESPACE),ternmq.$(NAMESPACE).svc
         - --set=mqtt.port=1883
         - --set=access.key-file=/etc/ternmq/access.key
-        # - --set=cluster.secret-file=/etc/ternmq/cluster.secret
+        - --set=access.first-admin-file=/etc/ternmq/admin.credentials
+        - --set=cluster.secret-file=/etc/ternmq/cluster.secret
         env:
-        # - {name: TERN_CLUSTER_SECRET_FILE, value: /etc/ternmq/cluster.secret}
+        - {name: TERN_CLUSTER_SECRET_FILE, value: /etc/ternmq/cluster.secret}
         - name: POD
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
         - name: NAMESPACE
@@ -140,7 +141,7 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ternmq}
 ---
-# Only other nodes may reach the inter-node port, which trusts every caller unless cluster.secret-file is set.
+# Only other nodes may reach the inter-node port.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -12,9 +12,12 @@ remainingNodes: 0
 # For an existing installation, run 'tern cluster add-shard' first, and then raise this to open the shard's ports.
 shards: 1
 
-# A secret whose entry access.key encrypts users' secrets. Required for a cluster.
+# The chart generates the Secret NAME-access, with the entries admin.credentials (the first administrator), access.key
+# (which encrypts users' secrets) and cluster.secret (for mutual TLS between nodes). Name your own here instead if you
+# install with 'helm template', as Argo CD does, or restore into a new namespace.
+existingSecret: ""
+# Other secrets for the entries access.key and cluster.secret.
 keySecret: ""
-# A secret whose entry cluster.secret gives the nodes mutual TLS. For a running cluster, see docs/operate/deploy.md.
 clusterSecret: ""
 
 # Any of 'tern server --help' but addresses and ports, such as {log.retention-time: 7d}.
@@ -52,7 +55,7 @@ persistence:
   size: 20Gi
   storageClass: ""
 
-# One address for clients outside Kubernetes. Sets access=required, unless settings has another value.
+# One address for clients outside Kubernetes.
 external:
   enabled: false
   type: LoadBalancer # or NodePort: the ports below are then node ports, usually 30000 to 32767
@@ -79,7 +82,7 @@ podDisruptionBudget:
 updateGuard:
   enabled: true
 
-# Only other nodes may reach the inter-node ports, which trust every caller unless clusterSecret is set.
+# Only other nodes may reach the inter-node ports.
 networkPolicy:
   enabled: true
 
@@ -88,7 +91,7 @@ serviceMonitor:
   enabled: false
   tokenSecret: "" # a secret whose entry token may read the metrics; see docs/operate/monitoring.md
   interval: 30s
-  tlsConfig: {} # required with the setting tls.required
+  tlsConfig: {} # required with the setting tls.required or tls.client-authorities
   labels: {}
 
 # A CronJob that runs 'tern backup'.
@@ -102,8 +105,8 @@ backup:
   bucketSecret: "" # a secret with the entries AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
   serviceAccount: "" # for a bucket with auth=container or auth=web-identity; if empty, the servers'
   encryptionSecret: "" # a secret whose entry backup.key encrypts the backups
-  # Once there are users: a secret whose entry credentials is an administrator's credentials file. If empty, the servers
-  # get the setting backup.without-login, so that every pod may take a backup until the first user exists.
+  # A secret whose entry credentials is an administrator's credentials file. If empty, the job logs in as the first
+  # administrator, so set this before you change that user's secret.
   credentialsSecret: ""
   extraArgs: [] # such as --rate=64MiB or --trust=FILE
   resources:

@@ -120,7 +120,7 @@ operator confirms that.
 {{- $higher := max (get $steps $from) (get $steps $to) -}}
 {{- $skipsAStep := gt (sub $higher (min (get $steps $from) (get $steps $to))) 1 -}}
 {{- if or (and $hasSecret $skipsAStep) (and (ne $hadSecret $hasSecret) (gt $higher 1)) -}}
-{{- fail (printf "clusterSecret: an updated pod could not reach the others, with TLS going from %s to %s. Change the setting cluster.tls-mode by one step per upgrade (allowed, preferred, required), and add or remove clusterSecret only at allowed" $from $to) -}}
+{{- fail (printf "cluster.tls-mode: an updated pod could not reach the others, with TLS going from %s to %s. Change that setting by one step per upgrade (allowed, preferred, required), and switch between a secret and certificates only at allowed. A cluster without either begins with --set 'settings.cluster\\.tls-mode=allowed'" $from $to) -}}
 {{- end -}}
 {{- end -}}
 
@@ -135,7 +135,7 @@ operator confirms that.
 {{- end -}}
 {{- if and $running (include "ternmq.isCluster" .) -}}
 {{- if not (contains "--set=cluster.nodes=" (toJson $running.spec.template.spec.containers)) -}}
-{{- fail (printf "replicas: a single server cannot become a cluster in a rolling update, because the new pods would wait for the old one forever. If it has users, put its /data/access.key into the secret %s. Then stop it with 'kubectl -n %s delete statefulset %s --cascade=foreground', which keeps its volume, and run this upgrade again" .Values.keySecret .Release.Namespace $name) -}}
+{{- fail (printf "replicas: a single server cannot become a cluster in a rolling update, because the new pods would wait for the old one forever. Stop it with 'kubectl -n %s delete statefulset %s --cascade=foreground', which keeps its volume, and run this upgrade again" .Release.Namespace $name) -}}
 {{- end -}}
 {{- if gt (int $running.spec.replicas) 0 -}}
 {{- include "ternmq.checkTlsChange" (dict "before" (toJson $running.spec.template.spec.containers) "after" (include "ternmq.arguments" .)) -}}

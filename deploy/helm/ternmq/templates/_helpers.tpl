@@ -65,19 +65,60 @@ app.kubernetes.io/component: server
 
 {{/* Not empty if other machines must use HTTPS. */}}
 {{- define "ternmq.requiresTls" -}}
-{{- if eq (index .Values.settings "tls.required" | toString | lower) "true" -}}true{{- end -}}
+{{- $default := index .Values.settings "tls.client-authorities" | empty | not -}}
+{{- if eq (dig "tls.required" $default .Values.settings | toString | lower) "true" -}}true{{- end -}}
 {{- end -}}
 
-{{/* Who must log in: the setting access, as the servers get it. */}}
-{{- define "ternmq.access" -}}
-{{- dig "access" (.Values.external.enabled | ternary "required" "auto") .Values.settings | toString | lower -}}
+{{/* Not empty if HTTPS needs a client certificate, which the kubelet lacks. */}}
+{{- define "ternmq.requiresHttpCertificate" -}}
+{{- $mode := dig "tls.http-client-auth" "required" .Values.settings | toString | lower -}}
+{{- if and (include "ternmq.requiresTls" .) (index .Values.settings "tls.client-authorities") (eq $mode "required") -}}true{{- end -}}
 {{- end -}}
 
-{{/* Not empty if the servers must admit a backup job that has no login. Before 0.5, they do not know that setting. */}}
-{{- define "ternmq.backsUpWithoutLogin" -}}
-{{- $hasLogin := or .Values.backup.credentialsSecret (regexMatch "--(credentials|token)" (toJson .Values.backup.extraArgs)) -}}
-{{- $isDecided := or (hasKey .Values.settings "backup.without-login") (ne (include "ternmq.access" .) "auto") -}}
-{{- if and .Values.backup.enabled (not $hasLogin) (not $isDecided) (not (regexMatch `^v?0\.[1-4]\b` .Values.image.tag)) -}}true{{- end -}}
+{{/* A probe's action, for a list of the root context and the path. Inside the pod, plain HTTP is always accepted. */}}
+{{- define "ternmq.probe" -}}
+{{- if include "ternmq.requiresHttpCertificate" (first .) -}}
+exec: {command: [bash, -c, {{ printf `exec 3<>/dev/tcp/127.0.0.1/8080; printf 'GET %s HTTP/1.0\r\n\r\n' >&3; read -r _ code _ <&3; [ $code = 200 ]` (last .) | quote }}]}
+{{- else -}}
+httpGet: {path: {{ last . }}, port: http, scheme: {{ include "ternmq.requiresTls" (first .) | empty | ternary "HTTP" "HTTPS" }}}
+{{- end -}}
+{{- end -}}
+
+{{/* The Secret with the first administrator, access.key and the cluster's secret. */}}
+{{- define "ternmq.secretName" -}}
+{{- .Values.existingSecret | default (printf "%s-access" (include "ternmq.name" .)) -}}
+{{- end -}}
+
+{{/* Not empty if the generated Secret has access.key. A volume or a backup that came before it has a key of its own. */}}
+{{- define "ternmq.generatesKey" -}}
+{{- $name := include "ternmq.name" . -}}
+{{- $secret := lookup "v1" "Secret" .Release.Namespace (include "ternmq.secretName" .) -}}
+{{- if $secret -}}
+{{- if hasKey $secret.data "access.key" -}}true{{- end -}}
+{{- else if not (or .Values.keySecret (include "ternmq.isRestoring" .) (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $name))) -}}
+true
+{{- end -}}
+{{- end -}}
+
+{{/* The Secret with access.key; empty if the servers keep that in their volumes. */}}
+{{- define "ternmq.keySecret" -}}
+{{- if .Values.keySecret -}}
+{{- .Values.keySecret -}}
+{{- else if and (or .Values.existingSecret (include "ternmq.generatesKey" .)) (not (index .Values.settings "access.key-file")) -}}
+{{- include "ternmq.secretName" . -}}
+{{- end -}}
+{{- end -}}
+
+{{/* The Secret with cluster.secret; empty for a single server, and for nodes with certificates. */}}
+{{- define "ternmq.clusterSecret" -}}
+{{- if and (include "ternmq.isCluster" .) (not (index .Values.settings "cluster.tls-certificate")) (not (index .Values.settings "cluster.secret-file")) -}}
+{{- .Values.clusterSecret | default (include "ternmq.secretName" .) -}}
+{{- end -}}
+{{- end -}}
+
+{{/* A volume's source with one entry of a Secret, for a list of the Secret's name, the entry and the file's name. */}}
+{{- define "ternmq.secretFile" -}}
+secret: {secretName: {{ first . | quote }}, defaultMode: 0440, items: [{key: {{ index . 1 }}, path: {{ last . }}}]}
 {{- end -}}
 
 {{/* A node's address, for a list of the root context and the node's number. */}}
@@ -94,13 +135,11 @@ app.kubernetes.io/component: server
 {{- $isCluster := include "ternmq.isCluster" . -}}
 {{- $fixed := dict "http.port" "8080" "mqtt.port" "1883" -}}
 {{- $_ := set $fixed ($isCluster | empty | ternary "server.shards" "cluster.shards") (int .Values.shards) -}}
-{{- if $isCluster -}}
-{{- $_ := required "keySecret: '' (expected for a cluster: the name of a secret with the entry access.key)" .Values.keySecret -}}
-{{- if .Values.clusterSecret -}}
+{{- $_ := set $fixed "access.first-admin-file" "/etc/ternmq/admin/admin.credentials" -}}
+{{- if include "ternmq.clusterSecret" . -}}
 {{- $_ := set $fixed "cluster.secret-file" "/etc/ternmq/cluster/cluster.secret" -}}
 {{- end -}}
-{{- end -}}
-{{- if .Values.keySecret -}}
+{{- if include "ternmq.keySecret" . -}}
 {{- $_ := set $fixed "access.key-file" "/etc/ternmq/key/access.key" -}}
 {{- end -}}
 {{- $settings := deepCopy .Values.settings -}}
@@ -111,11 +150,7 @@ app.kubernetes.io/component: server
 {{- if .ports.kafka -}}
 {{- $_ := set $fixed "external.kafka-address" (printf "%s:%d" $host (int .ports.kafka)) -}}
 {{- end -}}
-{{- $_ := set $settings "access" (dig "access" "required" $settings) -}}
 {{- end -}}
-{{- end -}}
-{{- if include "ternmq.backsUpWithoutLogin" . -}}
-{{- $_ := set $settings "backup.without-login" true -}}
 {{- end -}}
 {{- range $key := concat (keys $fixed) ($isCluster | empty | ternary list (list "cluster.nodes")) (list "data.dir" "node.zone" "server.host" "server.advertise" "nameserver.port" "broker.port" "grpc.port" "external.port" "external.grpc-port" "kafka.port" "external.kafka-port") -}}
 {{- if hasKey $settings $key -}}

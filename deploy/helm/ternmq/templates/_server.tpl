@@ -2,7 +2,6 @@
 {{- define "ternmq.serverPod" -}}
 {{- $name := include "ternmq.name" . -}}
 {{- $isCluster := include "ternmq.isCluster" . -}}
-{{- $scheme := include "ternmq.requiresTls" . | empty | ternary "HTTP" "HTTPS" -}}
 metadata:
   labels: {{ include "ternmq.podLabels" (list . "server") }}
   annotations: {{ toJson .Values.podAnnotations }}
@@ -49,7 +48,7 @@ spec:
       valueFrom: {fieldRef: {fieldPath: metadata.uid}}
     - {name: TERN_NODE, value: "$(POD).{{ $name }}-nodes.{{ .Release.Namespace }}.svc:10911"} # for 'tern cluster'
     {{- end }}
-    {{- if .Values.clusterSecret }}
+    {{- if include "ternmq.clusterSecret" . }}
     - {name: TERN_CLUSTER_SECRET_FILE, value: /etc/ternmq/cluster/cluster.secret}
     {{- end }}
     {{- range .Values.extraEnv }}
@@ -65,26 +64,27 @@ spec:
     {{- end }}
     {{- /* A node that waits for a quorum or catches up is alive, but not ready. */}}
     readinessProbe:
-      httpGet: {path: /health/ready, port: http, scheme: {{ $scheme }}}
+      {{ include "ternmq.probe" (list . "/health/ready") }}
       periodSeconds: 5
       timeoutSeconds: 3
     livenessProbe:
-      httpGet: {path: /health/live, port: http, scheme: {{ $scheme }}}
+      {{ include "ternmq.probe" (list . "/health/live") }}
       periodSeconds: 10
       timeoutSeconds: 5
       failureThreshold: 6
     startupProbe: # recovery after a crash takes a while
-      httpGet: {path: /health/live, port: http, scheme: {{ $scheme }}}
+      {{ include "ternmq.probe" (list . "/health/live") }}
       periodSeconds: 5
       timeoutSeconds: 3
       failureThreshold: 120
     volumeMounts:
     - {name: data, mountPath: /data}
     - {name: tmp, mountPath: /tmp}
-    {{- if .Values.keySecret }}
+    - {name: admin, mountPath: /etc/ternmq/admin, readOnly: true}
+    {{- if include "ternmq.keySecret" . }}
     - {name: key, mountPath: /etc/ternmq/key, readOnly: true}
     {{- end }}
-    {{- if .Values.clusterSecret }}
+    {{- if include "ternmq.clusterSecret" . }}
     - {name: cluster-secret, mountPath: /etc/ternmq/cluster, readOnly: true}
     {{- end }}
     {{- range .Values.extraVolumeMounts }}
@@ -92,11 +92,12 @@ spec:
     {{- end }}
   volumes:
   - {name: tmp, emptyDir: {}}
-  {{- with .Values.keySecret }}
-  - {name: key, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
+  - {name: admin, {{ include "ternmq.secretFile" (list (include "ternmq.secretName" .) "admin.credentials" "admin.credentials") }}}
+  {{- with include "ternmq.keySecret" . }}
+  - {name: key, {{ include "ternmq.secretFile" (list . "access.key" "access.key") }}}
   {{- end }}
-  {{- with .Values.clusterSecret }}
-  - {name: cluster-secret, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
+  {{- with include "ternmq.clusterSecret" . }}
+  - {name: cluster-secret, {{ include "ternmq.secretFile" (list . "cluster.secret" "cluster.secret") }}}
   {{- end }}
   {{- range .Values.extraVolumes }}
   - {{ toJson . }}

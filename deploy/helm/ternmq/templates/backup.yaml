@@ -1,8 +1,6 @@
 {{- with .Values.backup }}
 {{- if .enabled }}
-{{- if and (eq (include "ternmq.access" $) "off") (not (contains "--connect" (toJson .extraArgs))) }}
-{{- fail "backup.enabled: true with access=off (expected: another access, because the job could not log in; or let the servers take the backups, with the settings backup.destination and backup.interval)" }}
-{{- end }}
+{{- $hasOwnLogin := regexMatch "--(credentials|token)" (toJson .extraArgs) }}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -37,7 +35,7 @@ spec:
             - {{ include "ternmq.backupDestination" $ | quote }}
             - --connect={{ include "ternmq.name" $ }}:9876
             - --keep={{ int .keep }}
-            {{- if .credentialsSecret }}
+            {{- if not $hasOwnLogin }}
             - --credentials=/etc/ternmq/user/credentials
             {{- end }}
             {{- range .extraArgs }}
@@ -55,13 +53,13 @@ spec:
             resources: {{ toJson .resources }}
             volumeMounts:
             {{- include "ternmq.backupMounts" $ | nindent 12 }}
-            {{- if .credentialsSecret }}
             - {name: user, mountPath: /etc/ternmq/user, readOnly: true}
-            {{- end }}
           volumes:
           {{- include "ternmq.backupVolumes" $ | nindent 10 }}
-          {{- with .credentialsSecret }}
-          - {name: user, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
+          {{- if .credentialsSecret }}
+          - {name: user, {{ include "ternmq.secretFile" (list .credentialsSecret "credentials" "credentials") }}}
+          {{- else }}
+          - {name: user, {{ include "ternmq.secretFile" (list (include "ternmq.secretName" $) "admin.credentials" "credentials") }}}
           {{- end }}
 {{- end }}
 {{- end }}

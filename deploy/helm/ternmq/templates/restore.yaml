@@ -37,7 +37,7 @@ spec:
         - restore
         - {{ include "ternmq.backupDestination" . | quote }}
         - --data=/data
-        {{- if .Values.keySecret }}
+        {{- if include "ternmq.keySecret" . }}
         - --key=/etc/ternmq/key/access.key
         {{- end }}
         {{- range .Values.restore.extraArgs }}
@@ -52,14 +52,14 @@ spec:
         resources: {{ include "ternmq.resources" . }}
         volumeMounts:
         - {name: data, mountPath: /data}
-        {{- if .Values.keySecret }}
+        {{- if include "ternmq.keySecret" . }}
         - {name: key, mountPath: /etc/ternmq/key, readOnly: true}
         {{- end }}
         {{- include "ternmq.backupMounts" . | nindent 8 }}
       volumes:
       - {name: data, persistentVolumeClaim: {claimName: data-{{ $name }}-0}}
-      {{- with .Values.keySecret }}
-      - {name: key, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
+      {{- with include "ternmq.keySecret" . }}
+      - {name: key, {{ include "ternmq.secretFile" (list . "access.key" "access.key") }}}
       {{- end }}
       {{- include "ternmq.backupVolumes" . | nindent 6 }}
 {{- end }}

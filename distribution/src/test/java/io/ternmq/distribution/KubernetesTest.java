@@ -34,7 +34,7 @@ class KubernetesTest {
     /** Well below the 90 s after which the kubelet kills a pod. */
     private static final String STOP_TIMEOUT = "--timeout=45s";
 
-    private static final String CLUSTER = "replicas=3,keySecret=ternmq,clusterSecret=ternmq";
+    private static final String CLUSTER = "replicas=3";
     private static final String BACKUP = "backup.enabled=true,backup.claim=backups";
     private static final String BACKUP_LOGIN = "backup.credentialsSecret=ternmq";
 
@@ -89,7 +89,7 @@ class KubernetesTest {
             Release release = newRelease("cluster");
             release.install(CHART, "image.tag=new," + CLUSTER + "," + BACKUP + "," + BACKUP_LOGIN);
             release.awaitServers(3);
-            release.setUpAdministrator("create");
+            release.setUpAdministrator("set");
             cluster = release;
         }
         return cluster;
@@ -105,9 +105,8 @@ class KubernetesTest {
         server.awaitServers(1);
 
         server.follow(notes, "tern doctor");
-        assertThat(server.tern("health")).contains("no users");
-        server.backUp("without-users");
-        server.follow(notes, "tern user create");
+        server.follow(notes, "tern pub");
+        server.backUp("first-administrator");
         server.setUpAdministrator("set");
         server.underLoad("installation of one server", () -> server.follow(notes, "tern doctor"));
 
@@ -147,7 +146,8 @@ class KubernetesTest {
                 .succeeds();
         lab.start("image released 0.4.0").succeeds();
         Release release = newRelease("upgrade");
-        release.install(directory.resolve("released/deploy/helm/ternmq"), CLUSTER);
+        release.install(
+                directory.resolve("released/deploy/helm/ternmq"), CLUSTER + ",keySecret=ternmq,clusterSecret=ternmq");
         release.awaitServers(3);
         release.setUpAdministrator("create");
 

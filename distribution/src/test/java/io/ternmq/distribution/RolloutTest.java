@@ -149,17 +149,28 @@ class RolloutTest {
     @Test
     void tlsBetweenNodesChangesOneStepAtATime() throws Exception {
         String space = "tls";
-        String off = CLUSTER + ",updateGuard.enabled=false";
-        String required = off + ",clusterSecret=nodes";
+        String required = CLUSTER + ",updateGuard.enabled=false";
         String mode = required + ",settings.cluster\\.tls-mode=";
         helm(space, required).succeeds();
 
-        assertThat(helm(space, off).fails()).contains("from required to off");
+        assertThat(helm(space, mode + "allowed").fails()).contains("from required to allowed");
         helm(space, mode + "preferred").succeeds();
-        helm(space, mode + "allowed").succeeds();
+        assertThat(helm(space, mode + "allowed").succeeds()).contains("tls-mode=preferred");
         assertThat(helm(space, required).fails()).contains("from allowed to required");
-        helm(space, off).succeeds();
-        assertThat(helm(space, required).fails()).contains("from off to required");
+    }
+
+    @Test
+    void theGeneratedSecretOutlastsUpgradesAndAnUninstall() throws Exception {
+        String secret = "/api/v1/namespaces/kept/secrets/ternmq-access";
+        helm("kept", "replicas=1").succeeds();
+        var generated = kubernetes.get(secret).get("data");
+
+        helm("kept", "image.tag=new").succeeds();
+        kubernetes.run("helm uninstall -n kept ternmq").succeeds();
+        helm("kept", "replicas=1").succeeds();
+
+        assertThat(generated).hasSize(3);
+        assertThat(kubernetes.get(secret).get("data")).isEqualTo(generated);
     }
 
     @Test

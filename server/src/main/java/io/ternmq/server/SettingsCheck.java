@@ -1,6 +1,7 @@
 package io.ternmq.server;
 
 import io.ternmq.admin.NodeReport.CertificateExpiry;
+import io.ternmq.backup.StandbyDirectory;
 import io.ternmq.cli.argument.DatabaseUrl;
 import io.ternmq.http.api.InitialDefinitions;
 import io.ternmq.jdbc.JdbcProvider;
@@ -8,6 +9,7 @@ import io.ternmq.log.DataFormat;
 import io.ternmq.server.diagnostics.CertificateProbe;
 import io.ternmq.server.settings.AdvertisedHostResolver;
 import io.ternmq.server.settings.DataDirectory;
+import io.ternmq.server.settings.Exposure;
 import io.ternmq.server.settings.ListenPorts;
 import io.ternmq.server.settings.NodePlan;
 import io.ternmq.server.settings.NodeStart;
@@ -31,9 +33,10 @@ import java.util.List;
  * lock, opens no port and connects to no node or database. It can therefore run beside a server on the same directory.
  *
  * @param starts describes the kind of server
+ * @param logins says who must log in; empty unless other machines can reach the server
  * @param warnings about settings that are valid, but probably mistakes
  */
-public record SettingsCheck(String starts, List<String> warnings) {
+public record SettingsCheck(String starts, String logins, List<String> warnings) {
     /**
      * Validates the settings, the files that they name, and whether they fit the data directory.
      *
@@ -47,8 +50,10 @@ public record SettingsCheck(String starts, List<String> warnings) {
         ListenPorts.checkHost(config);
         String starts;
         if (!config.get(ServerSetting.STANDBY_SOURCE).isEmpty()) {
+            StandbyPlan standby = StandbyPlan.of(config);
+            standby.node().exposure().requireUsersForData(StandbyDirectory.logs(data));
             starts = "a standby in "
-                    + StandbyPlan.of(config).data().toAbsolutePath().normalize()
+                    + standby.data().toAbsolutePath().normalize()
                     + ", or its server once it is promoted";
         } else if (!config.get(ServerSetting.STORE_URL).isEmpty()) {
             starts = checkStore(config);
@@ -65,7 +70,7 @@ public record SettingsCheck(String starts, List<String> warnings) {
                         + (notAfter == null ? "" : " expired at " + notAfter));
             }
         }
-        return new SettingsCheck(starts, List.copyOf(warnings));
+        return new SettingsCheck(starts, Exposure.of(config).describe(), List.copyOf(warnings));
     }
 
     private static void requireWritable(Path data) throws IOException {
@@ -110,7 +115,7 @@ public record SettingsCheck(String starts, List<String> warnings) {
     private static String checkStandalone(ServerConfig config, Path data) throws IOException {
         AdvertisedHostResolver.check(config);
         DataFormat.checkStandalone(data);
-        var unused = NodePlan.of(config);
+        NodePlan.of(config).exposure().requireUsersForData(data);
         ListenPorts.checkDistinct(config, SettingsByShard.standaloneCount(config), false);
         return "a standalone server on " + (isNew(data) ? "the new directory " : "the data in ")
                 + data.toAbsolutePath().normalize();

@@ -16,7 +16,6 @@ import io.ternmq.server.diagnostics.NodeInspector;
 import io.ternmq.server.oidc.OidcProvider;
 import io.ternmq.server.oidc.OidcSettings;
 import io.ternmq.server.schema.RegistryDecoder;
-import io.ternmq.server.settings.DataDirectory;
 import io.ternmq.server.settings.LiveSettings;
 import io.ternmq.server.settings.ServerConfig;
 import io.ternmq.server.settings.ServerSetting;
@@ -43,6 +42,7 @@ public final class StoreServer implements AutoCloseable {
     private final JdbcEngine engine;
     private final DatabaseBackend backend;
     private final HttpServer http;
+    private final boolean needsToken;
     private final LiveSettings live;
     private final @Nullable OidcProvider provider;
     private final @Nullable RegistryDecoder decoder;
@@ -51,6 +51,7 @@ public final class StoreServer implements AutoCloseable {
             JdbcEngine engine,
             DatabaseBackend backend,
             HttpServer http,
+            boolean needsToken,
             LiveSettings live,
             @Nullable OidcProvider provider,
             @Nullable RegistryDecoder decoder) {
@@ -60,6 +61,7 @@ public final class StoreServer implements AutoCloseable {
         this.engine = engine;
         this.backend = backend;
         this.http = http;
+        this.needsToken = needsToken;
     }
 
     /**
@@ -96,8 +98,9 @@ public final class StoreServer implements AutoCloseable {
                                     .isEmpty())
                             .toList());
             ServerAdmin owner = backend.as(AdminCaller.OWNER);
+            // Exposure alone creates no user: the token guards HTTP, and a user would lock the applications' consoles.
             if (options.access() == AccessMode.REQUIRED) {
-                FirstAdministrator.createIfAbsent(owner.accounts(), DataDirectory.firstAdministrator(directory));
+                new FirstAdministrator(plan.logins().firstAdministrator(), directory).createIfAbsent(owner.accounts());
             }
             if (provider != null) {
                 backend.trust(provider);
@@ -119,7 +122,8 @@ public final class StoreServer implements AutoCloseable {
             HttpSettings settings = plan.http().settings(live, 0, engine.clock()::millis, true);
             HttpServer http = HttpServer.start(settings, backend.http(), HttpGate.OPEN);
             live.followRegistry(config);
-            return new StoreServer(engine, backend, http, live, provider, decoder);
+            boolean needsToken = plan.http().isExposed() && options.access() != AccessMode.OFF;
+            return new StoreServer(engine, backend, http, needsToken, live, provider, decoder);
         } catch (RuntimeException failure) {
             if (provider != null) {
                 provider.close();
@@ -150,7 +154,7 @@ public final class StoreServer implements AutoCloseable {
     }
 
     public boolean requiresLogin() {
-        return backend.http().authentication().isRequired();
+        return needsToken || backend.http().authentication().isRequired();
     }
 
     DatabaseBackend backend() {

@@ -97,6 +97,7 @@ public final class TernServer implements AutoCloseable {
             throws IOException {
         DataFormat.checkStandalone(Path.of(serverConfig.get(ServerSetting.DATA_DIR)));
         NodePlan node = NodePlan.of(serverConfig);
+        node.exposure().requireUsersForData(node.dataDirectory());
         List<ShardPlan> plans = SettingsByShard.standalone(serverConfig, node.firstShard());
         var router = new ShardRouter(plans.stream()
                 .map(plan ->

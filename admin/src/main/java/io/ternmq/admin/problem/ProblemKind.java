@@ -130,7 +130,7 @@ public enum ProblemKind {
             Weight.DEGRADING,
             "health",
             "anyone can read, send and delete messages",
-            "'tern user create admin --role admin --save admin.credentials' enables authentication"),
+            "give the clients credentials, and restart with access=required; see docs/operate/security.md"),
     OPEN_NODE_PORT(
             Weight.ADVICE,
             "node TLS",

@@ -284,7 +284,7 @@ final class CopyCommand extends LeafCommand {
         try {
             List<String> unused = retrying(retryDuration, catalog::undecided);
         } catch (InvalidRequestException rejected) {
-            // Released servers have no error code for this, and advise options that this command lacks.
+            // Servers before version 0.6 have no error code for this, and advise options that this command lacks.
             if (!String.valueOf(rejected.getMessage()).contains("the server has no users")) {
                 throw rejected;
             }

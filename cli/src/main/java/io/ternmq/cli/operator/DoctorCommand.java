@@ -10,6 +10,7 @@ import io.ternmq.cli.command.QueueCommand;
 import io.ternmq.cli.doctor.AddressCheck;
 import io.ternmq.cli.doctor.Examination;
 import io.ternmq.cli.doctor.Finding;
+import io.ternmq.cli.doctor.LoginCheck;
 import io.ternmq.cli.doctor.NodeFindings;
 import io.ternmq.cli.doctor.SupportBundle;
 import io.ternmq.cli.terminal.ExitStatus;
@@ -102,6 +103,7 @@ final class DoctorCommand extends QueueCommand {
             }
             server.administer(context, false, server.timeout().plus(INSPECTION_TIME), admin -> {
                 new Examination(admin, context.clock(), this::report).run();
+                LoginCheck.of(admin).forEach(this::report);
                 if (bundleFile != null) {
                     bundle.collect(admin, this::report);
                 }
@@ -119,11 +121,13 @@ final class DoctorCommand extends QueueCommand {
         return server.adminUrl().isEmpty() && !server.isDatabase();
     }
 
-    /** A server without users rejects administration from other machines, and that is when its problems matter. */
+    /** Before version 0.6, a server without users rejects administration from other machines, but not these requests. */
     private void reportHealth() {
         try (CliConnection connection = server.open(context)) {
             Examination.of(EscapingAdmin.unescaped(
                             connection.health(context.clock().time())))
+                    .forEach(this::report);
+            LoginCheck.of(EscapingAdmin.of(connection.serverAdmin(server.timeout())))
                     .forEach(this::report);
         } catch (TernMQException rejectedAgain) {
             // The login was wrong, which is reported already.

@@ -6,7 +6,6 @@ import io.ternmq.admin.BackupAdmin.Extent;
 import io.ternmq.admin.BackupAdmin.PinnedLog;
 import io.ternmq.admin.BackupAdmin.ShardEnd;
 import io.ternmq.admin.problem.LimitKind;
-import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.log.DataFormat;
 import io.ternmq.log.LogPin;
@@ -104,7 +103,7 @@ final class LogPins implements AutoCloseable {
                 timeMs,
                 source.clockHistory().text(),
                 DataFormat.of(source.featureLevel()),
-                Objects.requireNonNullElse(Authentication.keyFingerprintInUse(catalog), ""),
+                keyFingerprint(),
                 catalog.table().getOrDefault(BackupHistory.RESTORE_ID, ""),
                 coordinatesTransactions());
     }
@@ -143,8 +142,7 @@ final class LogPins implements AutoCloseable {
                                 base.bytes(),
                                 LogRanges.extents(base.deleted())))
                         .toList(),
-                Objects.requireNonNullElse(
-                        Authentication.keyFingerprintInUse(shard.broker().catalog()), ""),
+                keyFingerprint(),
                 shard.broker().shard().clockHistory().text(),
                 coordinatesTransactions(),
                 LogRanges.extents(log.deleted()));
@@ -248,5 +246,10 @@ final class LogPins implements AutoCloseable {
     public synchronized void close() {
         isClosed = true;
         List.copyOf(pins.keySet()).forEach(this::release);
+    }
+
+    /** The secrets are in the metadata shard. */
+    private String keyFingerprint() {
+        return shard.number() == 0 ? shard.node().authentication().neededKeyFingerprint() : "";
     }
 }

@@ -174,6 +174,10 @@ public final class Restore {
     }
 
     /** Returns the number of shards at the restore point. It is final once {@link #into} has returned. */
+    String keyFingerprint() {
+        return manifest.keyFingerprint();
+    }
+
     public int shardCount() {
         return shardCount;
     }

@@ -10,12 +10,14 @@ import io.ternmq.protocol.file.OwnerOnly;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.catalog.Catalog;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -73,7 +75,7 @@ public final class Standby implements AutoCloseable {
     private long seedMs;
     private String history = "";
     private String lastSeed = "";
-    private String keyFingerprint = "";
+    private volatile String keyFingerprint = "";
     private boolean hasDiverged;
 
     /** The file {@code access.key}. */
@@ -252,10 +254,18 @@ public final class Standby implements AutoCloseable {
         lacksKey = missing != null && missingKey() != null;
     }
 
+    /** Returns the catalog of the copy's metadata shard; empty before the first seed. */
+    public synchronized Optional<Catalog> catalog() throws IOException {
+        return Optional.ofNullable(copy()).map(current -> current.logs().get(0).catalog());
+    }
+
     /** Returns the fingerprint of the key that the users' secrets need, unless the file has that key. */
     synchronized @Nullable String missingKey() throws IOException {
         StandbyCopy current = copy();
         String needed = current == null ? null : current.keyFingerprint();
+        if (needed == null && !keyFingerprint.isEmpty()) {
+            needed = keyFingerprint; // only users store it, but alert channels need the key too
+        }
         byte[] own = needed == null ? new byte[0] : key.load(new byte[0]);
         return own.length > 0 && Authentication.keyFingerprint(own).equals(needed) ? null : needed;
     }
@@ -301,7 +311,9 @@ public final class Standby implements AutoCloseable {
             throw new IOException("waiting for the next backup, because " + seed.id() + " has not closed the gap");
         }
         LOG.info("Seeding from backup {} of {}{}", seed.id(), feed.location(), gap.isEmpty() ? "" : ", because " + gap);
-        Restore.of(seed.store(), seed.id(), Restore.EVERYTHING).seed(next, change.opener(), bytes -> {
+        Restore restore = Restore.of(seed.store(), seed.id(), Restore.EVERYTHING);
+        keyFingerprint = restore.keyFingerprint();
+        restore.seed(next, change.opener(), bytes -> {
             if (isClosed) {
                 throw new CancellationException("the standby has stopped");
             }

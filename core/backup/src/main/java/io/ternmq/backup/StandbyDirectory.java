@@ -67,6 +67,12 @@ public final class StandbyDirectory {
         return data.resolve(WORK);
     }
 
+    /** Returns where the logs are now, laid out like a data directory. Changes nothing. */
+    public static Path logs(Path data) throws IOException {
+        var directory = new StandbyDirectory(data);
+        return directory.exists() ? directory.copy() : data;
+    }
+
     /** Returns the directories of the shards that a replaced site has kept of a history; none if it has not. */
     public static List<Path> diverged(Path data, String history) {
         Path kept = data.resolve(DIVERGED + history);

@@ -5,24 +5,18 @@ import io.ternmq.broker.account.Authorizer;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.Quotas;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Authenticates and authorizes MQTT clients. Like the HTTP API, a server that is reachable from other machines always requires a
- * login, so it rejects all clients until a user exists. Thread-safe.
- */
+/** Authenticates and authorizes MQTT clients. Thread-safe. */
 public final class MqttAccess {
     private final Authentication authentication;
     private final Authorizer authorizer;
-    private final boolean isExposed;
 
-    MqttAccess(Authentication authentication, boolean isExposed) {
+    MqttAccess(Authentication authentication) {
         this.authorizer = authentication.authorizer();
         this.authentication = authentication;
-        this.isExposed = isExposed;
     }
 
     public Quotas quotas() {
@@ -30,7 +24,7 @@ public final class MqttAccess {
     }
 
     public Principal refresh(Principal login) {
-        return isExposed && !authentication.isRequired() ? Principal.UNAUTHENTICATED : authorizer.current(login);
+        return authorizer.current(login);
     }
 
     /**
@@ -44,10 +38,6 @@ public final class MqttAccess {
     public Principal login(
             HostAddress from, @Nullable String name, @Nullable String password, @Nullable X509Certificate certificate) {
         if (!authentication.isRequired()) {
-            if (isExposed) {
-                throw unauthenticated(
-                        "no users exist, but other machines can reach this server. Create one: tern user create admin --role admin --save admin.credentials");
-            }
             return authentication.anonymous();
         }
         Principal principal;
@@ -78,9 +68,5 @@ public final class MqttAccess {
 
     public boolean isDeleted(String identity) {
         return authorizer.isDeleted(identity);
-    }
-
-    private static RejectedException unauthenticated(String detail) {
-        return new RejectedException(ErrorCode.UNAUTHENTICATED, detail);
     }
 }

@@ -58,19 +58,17 @@ public final class PubSub implements AutoCloseable {
     /**
      * Call on the event loop.
      *
-     * @param isExposed whether other machines can connect
      * @param upgradeCheck null without a cluster
      */
     public PubSub(
             Messaging messaging,
             LocalShard metadata,
             ScheduledExecutorService loop,
-            boolean isExposed,
             TopicRules rules,
             @Nullable UpgradeCheck upgradeCheck) {
         this.logins =
                 AdminThreads.forLogins("tern-mqtt-login", metadata.memory().limits());
-        this.access = new MqttAccess(metadata.broker().authentication(), isExposed);
+        this.access = new MqttAccess(metadata.broker().authentication());
         this.context = new PubSubContext(messaging, metadata, loop);
         this.state = new StateStore(context, upgradeCheck);
         this.topics = new TopicDirectory(context.catalog());

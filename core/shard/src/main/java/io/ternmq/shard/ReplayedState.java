@@ -79,6 +79,10 @@ final class ReplayedState implements LogState, StateEffects {
 
     @Override
     public void restoreSlice(int slice, SliceInput in, long stamp) {
+        restore(state, slice, in, stamp);
+    }
+
+    static void restore(ShardState state, int slice, SliceInput in, long stamp) {
         int length = in.remaining();
         ExpandableArrayBuffer copy = new ExpandableArrayBuffer(Math.max(1, length));
         in.readBytes(copy, 0, length);

@@ -10,12 +10,14 @@ import io.ternmq.server.TernServer;
 import io.ternmq.server.settings.ServerConfig;
 import io.ternmq.server.settings.ServerSetting;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,6 +102,7 @@ class HelmChartTest {
         assertThat(objects)
                 .containsOnlyKeys(
                         "StatefulSet/mq-ternmq",
+                        "Secret/mq-ternmq-access",
                         "Service/mq-ternmq",
                         "Service/mq-ternmq-nodes",
                         "NetworkPolicy/mq-ternmq");
@@ -144,7 +147,6 @@ class HelmChartTest {
         assertThat(ServerSetting.isInCluster(settings)).isTrue();
         assertThat(texts(servers.at(CONTAINER + "/args")))
                 .contains(
-                        "--set=access=required",
                         "--set=cluster.shards=2",
                         "--set=external.address=mq.example.org:30876",
                         "--set=external.kafka-address=mq.example.org:30092",
@@ -193,18 +195,27 @@ class HelmChartTest {
     }
 
     @Test
-    void withoutUsersTheDoctorAndBothJobsWork() throws IOException {
-        Map<String, JsonNode> objects = render("--set=backup.enabled=true,backup.claim=backups,restore.enabled=true");
+    void withTheGeneratedSecretTheNotesTheDoctorAndBothJobsWork() throws IOException {
+        String backup = "--set=backup.enabled=true,backup.claim=backups";
+        Map<String, JsonNode> objects = new HashMap<>(render(backup));
+        objects.put(
+                "Job/mq-ternmq-restore",
+                render(backup, "--set=restore.enabled=true,existingSecret=mq-ternmq-access")
+                        .get("Job/mq-ternmq-restore"));
+        for (JsonNode pod : pods(objects)) {
+            mount(pod, objects.get("Secret/mq-ternmq-access"));
+        }
+        UnaryOperator<String> rooted = word -> word.replaceFirst("(^|=)/(backup|data|etc)/", "$1" + directory + "/$2/");
+        List<String> arguments = new ArrayList<>(
+                List.of("--port=0", "--host=0.0.0.0", "--advertise=127.0.0.1", "--data=" + directory.resolve("data")));
+        texts(objects.get("StatefulSet/mq-ternmq").at(CONTAINER + "/args")).stream()
+                .filter(argument -> argument.startsWith("--set=access"))
+                .forEach(argument -> arguments.add(rooted.apply(argument)));
         Map<String, String> variables = new HashMap<>();
-        try (TernServer server = TernServer.start(ServerArguments.parse(List.of(
-                        "--port=0",
-                        "--host=0.0.0.0",
-                        "--advertise=127.0.0.1",
-                        "--data=" + directory.resolve("data"),
-                        "--set=backup.without-login=" + settings(objects).get(ServerSetting.BACKUP_WITHOUT_LOGIN)))
-                .settings())) {
-            UnaryOperator<String> local = word -> word.replaceFirst("^tern$", TERN)
-                    .replaceFirst("^/(backup|data)/", directory + "/$1/")
+        try (TernServer server =
+                TernServer.start(ServerArguments.parse(arguments).settings())) {
+            UnaryOperator<String> local = word -> rooted.apply(word)
+                    .replaceFirst("^tern$", TERN)
                     .replace("--data=/data", "--data=" + directory.resolve("restored"))
                     .replace("mq-ternmq:9876", "127.0.0.1:" + server.nameServerPort())
                     .replace(":8080", ":" + server.httpPorts().get(0));
@@ -214,6 +225,14 @@ class HelmChartTest {
                         local.apply(variable.path("value").asText()));
             }
 
+            assertThat(server.requiresLogin()).isTrue();
+            String firstMessage =
+                    helm("install mq --dry-run=client").succeeds().replaceFirst("(?s).* -- (tern pub [^\n]*).*", "$1");
+            Program.start(
+                            directory,
+                            variables,
+                            Stream.of(firstMessage.split(" ")).map(local).toList())
+                    .succeeds();
             // The exit status would depend on this machine's disk.
             Program doctor = Program.start(directory, variables, List.of(TERN, "doctor"));
             int unused = doctor.exitStatus();
@@ -224,6 +243,54 @@ class HelmChartTest {
             }
         }
         assertThat(directory.resolve("restored/shard-0")).isNotEmptyDirectory();
+    }
+
+    /** Writes the entries of the Secret to where the pod has them, below the directory. */
+    private void mount(JsonNode pod, JsonNode secret) throws IOException {
+        for (JsonNode mount : pod.at("/spec/containers/0/volumeMounts")) {
+            Path path = Path.of(directory + mount.get("mountPath").asText());
+            for (JsonNode volume : pod.at("/spec/volumes")) {
+                if (volume.get("name").equals(mount.get("name"))) {
+                    for (JsonNode item : volume.at("/secret/items")) {
+                        assertThat(volume.at("/secret/secretName")).isEqualTo(secret.at("/metadata/name"));
+                        Files.write(
+                                Files.createDirectories(path)
+                                        .resolve(item.get("path").asText()),
+                                secret.at("/data/" + item.get("key").asText()).binaryValue());
+                    }
+                }
+            }
+        }
+    }
+
+    @Test
+    void aClusterNeedsNoSecretOfItsOperator() throws IOException {
+        Map<String, JsonNode> objects = render("--set=replicas=3");
+
+        assertThat(objects.get("Secret/mq-ternmq-access").get("data").fieldNames())
+                .toIterable()
+                .containsExactlyInAnyOrder("admin.credentials", "access.key", "cluster.secret");
+        assertThat(settings(objects).get(ServerSetting.CLUSTER_SECRET_FILE)).isNotEmpty();
+        assertThat(objects.get("StatefulSet/mq-ternmq").findValuesAsText("secretName"))
+                .containsOnly("mq-ternmq-access");
+        assertThat(render("--set=existingSecret=own").keySet()).noneMatch(key -> key.startsWith("Secret/"));
+    }
+
+    @Test
+    void theProbesNeedNoClientCertificate() throws IOException {
+        JsonNode container = render("--set=settings.tls\\.client-authorities=/etc/tls/ca.pem")
+                .get("StatefulSet/mq-ternmq")
+                .at(CONTAINER);
+
+        assertThat(container.findValues("httpGet")).isEmpty();
+        try (TernServer server =
+                TernServer.start(ServerArguments.parse(List.of("--port=0", "--data=" + directory.resolve("data")))
+                        .settings())) {
+            List<String> probe = texts(container.at("/readinessProbe/exec/command"));
+            probe.replaceAll(
+                    word -> word.replace("/8080", "/" + server.httpPorts().get(0)));
+            Program.start(directory, probe).succeeds();
+        }
     }
 
     /** Returns the pod templates of the servers, the backup job and the restore job. */
@@ -266,18 +333,17 @@ class HelmChartTest {
         assertThat(nodes(five).split(",", -1)).hasSize(5);
     }
 
-    /** 'helm upgrade --reuse-values' from 0.4 has none of the newer values, and may keep the older image. */
+    /** 'helm upgrade --reuse-values' from 0.4 has none of the newer values. */
     @Test
     void worksWithTheValuesOfTheLastRelease() throws IOException {
         Map<String, JsonNode> objects = render(
-                "--set=backup.enabled=true,backup.claim=backups,image.tag=0.4.0,replicas=3,keySecret=key",
+                "--set=backup.enabled=true,backup.claim=backups,replicas=3,keySecret=key,existingSecret=null",
                 "--set=podSecurityContext=null,securityContext=null,podLabels=null,commonLabels=null,restore=null",
                 "--set=remainingNodes=null,minReadySeconds=null,priorityClassName=null");
         JsonNode servers = objects.get("StatefulSet/mq-ternmq");
 
         assertThat(numbers(servers, "runAsUser")).containsExactly(10001);
         assertThat(numbers(servers, "minReadySeconds")).containsExactly(30);
-        assertThat(servers.toString()).doesNotContain("backup.without-login");
     }
 
     @ParameterizedTest
@@ -343,12 +409,10 @@ class HelmChartTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             replicas=2                  | replicas: 2 (expected
-            replicas=3                  | keySecret: '' (expected
             replica=3                   | replica
             external.enabled=true       | external.host: '' (expected
             serviceMonitor.enabled=true | serviceMonitor.tokenSecret: '' (expected
             backup.enabled=true         | exactly one of them
-            backup.enabled=true,backup.claim=backups,settings.access=off | backup.enabled: true with access=off (expected
             settings.broker\\.port=1234 | settings: broker.port (expected
             remainingNodes=3            | remainingNodes: 3 (expected
             restore.enabled=true        | exactly one of them

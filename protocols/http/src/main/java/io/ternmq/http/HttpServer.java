@@ -32,6 +32,7 @@ import io.ternmq.http.api.TopicResource;
 import io.ternmq.http.api.TraceResource;
 import io.ternmq.http.api.UserResource;
 import io.ternmq.http.auth.CrossSiteFilter;
+import io.ternmq.http.auth.ForwardedRequests;
 import io.ternmq.http.auth.HttpAuthenticator;
 import io.ternmq.http.auth.ServerToken;
 import io.ternmq.http.auth.SessionCookies;
@@ -39,7 +40,9 @@ import io.ternmq.http.call.AdminRequests;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.HttpCallers;
 import io.ternmq.http.call.HttpMemory;
+import io.ternmq.http.call.Json;
 import io.ternmq.http.call.Operation;
+import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.messaging.FastPathContext;
 import io.ternmq.http.messaging.FastPathHandler;
@@ -146,7 +149,9 @@ public final class HttpServer implements AutoCloseable {
             HttpGate gate,
             LongSupplier stallTimeoutMs,
             @Nullable MqttWebSockets mqtt) {
-        ServerToken serverToken = token(settings);
+        // With access=off the file is written anyway, because scripts that read it would otherwise fail.
+        ServerToken stored = token(settings);
+        ServerToken serverToken = backend.authentication().isOff() ? null : stored;
         if (serverToken != null) {
             backend.authentication()
                     .registerSetupToken(Objects.requireNonNullElse(
@@ -176,6 +181,11 @@ public final class HttpServer implements AutoCloseable {
         this.requests = request -> {
             if (!gate.isOpen()) {
                 LeaderlessHttp.respond(request, gate.isCatchingUp(), gate.problems());
+                return;
+            }
+            Problem forwarded = serverToken == null ? ForwardedRequests.check(request, backend.authentication()) : null;
+            if (forwarded != null) {
+                Json.respond(request, forwarded.status(), Problem.MEDIA_TYPE, forwarded);
             } else if (mqtt != null && MqttWebSockets.PATH.equals(request.path())) {
                 mqtt.handle(request);
             } else {

@@ -276,7 +276,7 @@ public final class MqttServer implements AutoCloseable {
         }
 
         PubSub newPubSub() {
-            return new PubSub(messaging, shard, loop, settings.isExposed(), settings.topics(), upgradeCheck);
+            return new PubSub(messaging, shard, loop, settings.topics(), upgradeCheck);
         }
 
         MqttConnections start(PubSub pubSub, ParkedSummary parked) {

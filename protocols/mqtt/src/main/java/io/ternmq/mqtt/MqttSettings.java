@@ -10,14 +10,12 @@ import java.util.List;
 /**
  * Configuration of the MQTT server.
  *
- * @param isExposed whether other machines can connect, directly or through a local proxy
  * @param ports the ports; 0 picks a free one
  * @param fallsBackToFreePort whether to fall back to a free port if one is in use, as for ports that were not configured explicitly
  * @param topics where MQTT topics are stored
  */
 public record MqttSettings(
         String host,
-        boolean isExposed,
         List<Integer> ports,
         boolean fallsBackToFreePort,
         ServerTls tls,

@@ -212,7 +212,6 @@ final class MqttFixture implements AutoCloseable {
         var started = new MqttServer(
                 new MqttSettings(
                         "127.0.0.1",
-                        false,
                         List.of(port),
                         false,
                         new ServerTls(Optional.empty(), false),

@@ -65,6 +65,7 @@ final class ClusterAddCommand extends LeafCommand {
 
     private String command(NodeAddress nodeAddress) {
         return "  tern server --data DIR --host " + nodeAddress.host() + " --port " + nodeAddress.port() + " --join "
-                + node.address();
+                + node.address()
+                + (nodeAddress.host().matches("localhost|127\\..*") ? "" : " --set cluster.secret-file=FILE");
     }
 }

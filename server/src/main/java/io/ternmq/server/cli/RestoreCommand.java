@@ -105,7 +105,7 @@ final class RestoreCommand extends QueueCommand {
             names = "--key",
             paramLabel = "FILE",
             description =
-                    "the old server's access.key, which is checked and copied; needed if it had users, unless the backup is encrypted")
+                    "the old server's access.key, which is checked and copied; needed if it had users or alert channels, unless the backup is encrypted")
     private @Nullable Path keyFile;
 
     @Option(names = "--without-key", description = "restore although the key is lost or is provided later")

@@ -2,11 +2,14 @@ package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
 import io.ternmq.log.recovery.RecoveryReport;
+import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.server.TernServer;
+import io.ternmq.server.settings.DataDirectory;
 import io.ternmq.server.settings.PortList;
 import io.ternmq.server.settings.ServerConfig;
 import io.ternmq.server.settings.ServerSetting;
 import io.ternmq.server.settings.Version;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,7 +45,9 @@ final class ServerBanner {
             lines.append("  MQTT      ").append(mqttAddresses()).append('\n');
         }
         lines.append(kafkaLine(config, server.kafkaPort()));
-        lines.append("  access    ").append(accessText(server.requiresLogin())).append('\n');
+        lines.append("  access    ")
+                .append(accessText(config, server.requiresLogin()))
+                .append('\n');
         lines.append("  data      ").append(dataDirectory()).append(", flush.mode=");
         lines.append(flushMode()).append('\n');
         return lines.append("  recovery  ").append(recoveryText()).toString();
@@ -84,8 +89,17 @@ final class ServerBanner {
                 : "";
     }
 
-    static String accessText(boolean requiresLogin) {
-        return requiresLogin ? "authentication required" : "unrestricted, there are no users";
+    static String accessText(ServerConfig config, boolean requiresLogin) {
+        if (!requiresLogin) {
+            return config.get(ServerSetting.ACCESS) == AccessMode.OFF
+                    ? "unrestricted, access is off"
+                    : "unrestricted, there are no users";
+        }
+        Path first = DataDirectory.firstAdministrator(Path.of(config.get(ServerSetting.DATA_DIR)));
+        return Files.exists(first)
+                ? "authentication required, as in: tern pub orders --body hello --credentials "
+                        + first.toAbsolutePath().normalize()
+                : "authentication required";
     }
 
     private String httpAddresses() {

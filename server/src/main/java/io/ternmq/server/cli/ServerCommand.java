@@ -90,10 +90,14 @@ final class ServerCommand {
         console.err().flush();
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("starts", result.starts());
+        fields.put("logins", result.logins());
         fields.put("warnings", result.warnings());
         console.out()
                 .println(
                         parsed.json() ? JsonText.line(fields) : "The settings are valid, and start " + result.starts());
+        if (!parsed.json() && !result.logins().isEmpty()) {
+            console.out().println(result.logins());
+        }
         console.out().flush();
         return ExitStatus.OK;
     }

@@ -92,9 +92,14 @@ final class StandbyRun implements AutoCloseable {
                     var ports = StandbyPorts.open(plan.node(), standby::status, context.clock())) {
                 standby.watch(provider == null ? List::of : provider::problems);
                 announce(feed.location(), ports.httpPort(), printsJson);
+                boolean hasData = false;
                 while (promotion == null) {
                     if (isStopped.getAsBoolean()) {
                         return false;
+                    }
+                    if (!hasData && standby.status().dataTimeMs() > 0) {
+                        hasData = true;
+                        requireUsersForData(standby);
                     }
                     serveRequest(standby);
                 }
@@ -102,6 +107,11 @@ final class StandbyRun implements AutoCloseable {
         }
         pendingFence = PendingFence.start(plan.data(), feed(), context.clock());
         return true;
+    }
+
+    /** The promoted server would refuse to start, and the first site would be fenced by then. */
+    private void requireUsersForData(Standby standby) throws IOException {
+        standby.catalog().ifPresent(plan.node().exposure()::requireUsersForData);
     }
 
     private void announce(String source, int httpPort, boolean printsJson) {
@@ -145,6 +155,7 @@ final class StandbyRun implements AutoCloseable {
 
     private void promote(Standby standby, StandbyRequests.Request request) throws IOException {
         try {
+            requireUsersForData(standby);
             Promotion.Result done = standby.promote(Promotion.Mode.valueOf(request.action()));
             result = Fields.of(
                     "planned",

@@ -52,7 +52,7 @@ final class StoreCommand {
                 "  HTTP      " + addresses
                         + ServerBanner.fallbackNotice(config.get(ServerSetting.HTTP_PORTS), server.httpPorts()),
                 "  off       RocketMQ (remoting and gRPC), Kafka and MQTT, since the queue is in a database",
-                "  access    " + ServerBanner.accessText(server.requiresLogin()),
+                "  access    " + ServerBanner.accessText(config, server.requiresLogin()),
                 "  store     " + config.rawValue(ServerSetting.STORE_URL).text(),
                 "  retention "
                         + (retention == null

@@ -4,7 +4,6 @@ import io.ternmq.Credentials;
 import io.ternmq.broker.account.CertificateNames;
 import io.ternmq.broker.account.Secrets;
 import io.ternmq.cli.text.CredentialsFile;
-import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.protocol.access.UserNames;
 import io.ternmq.server.oidc.OidcSettings;
 import java.io.IOException;
@@ -14,24 +13,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * How clients log in, beyond the stored users.
  *
+ * @param firstAdministrator the first user of a server that requires logins; null to generate its secret
  * @param recovery the administrator to restore at the start; null for none
  * @param certificates names the users of client certificates
  * @param oidc null without an identity provider
  */
 public record AccessPlan(
+        @Nullable Credentials firstAdministrator,
         @Nullable Credentials recovery,
         CertificateNames certificates,
         @Nullable OidcSettings oidc) {
     /** @throws SettingException if a file is unusable, or settings conflict */
     static AccessPlan of(ServerConfig config) {
-        // With access=auto, a client without a login can create an administrator anyway. With access=off, it cannot.
-        if (config.get(ServerSetting.BACKUP_WITHOUT_LOGIN) && config.get(ServerSetting.ACCESS) == AccessMode.OFF) {
-            throw new SettingException(ServerSetting.BACKUP_WITHOUT_LOGIN.key()
-                    + ": true with access=off (expected: access=auto, where the first user ends it;"
-                    + " otherwise use the HTTP address and token, or backup.destination)");
-        }
         return new AccessPlan(
-                recovery(config.get(ServerSetting.ACCESS_RECOVERY_FILE)), certificates(config), OidcPlan.of(config));
+                credentials(config, ServerSetting.ACCESS_FIRST_ADMIN_FILE),
+                credentials(config, ServerSetting.ACCESS_RECOVERY_FILE),
+                certificates(config),
+                OidcPlan.of(config));
     }
 
     private static CertificateNames certificates(ServerConfig config) {
@@ -42,7 +40,8 @@ public record AccessPlan(
         }
     }
 
-    private static @Nullable Credentials recovery(String file) {
+    private static @Nullable Credentials credentials(ServerConfig config, Setting<String> setting) {
+        String file = config.get(setting);
         if (file.isEmpty()) {
             return null;
         }
@@ -52,7 +51,7 @@ public record AccessPlan(
             var unused = Secrets.checked("secret", user.secretKey());
             return user;
         } catch (IOException | IllegalArgumentException unusable) {
-            throw new SettingException(ServerSetting.ACCESS_RECOVERY_FILE.key() + ": " + unusable.getMessage());
+            throw new SettingException(setting.key() + ": " + unusable.getMessage());
         }
     }
 }

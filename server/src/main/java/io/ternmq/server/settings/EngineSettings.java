@@ -165,13 +165,6 @@ public final class EngineSettings {
                 address -> proxies.trusts(HostAddress.of(address)), line -> warnings.warn("header", line));
     }
 
-    /** Returns whether other machines can reach the server, directly or through a proxy on this machine. */
-    static boolean isExposed(ServerConfig config) {
-        return !ListenAddress.of(config.get(ServerSetting.HOST)).isLoopbackAddress()
-                || externalAddress(config).isPresent()
-                || externalKafkaAddress(config).isPresent();
-    }
-
     static Optional<HostPort> externalKafkaAddress(ServerConfig config) {
         return HostPort.parse(config.get(ServerSetting.EXTERNAL_KAFKA_ADDRESS));
     }
@@ -219,7 +212,6 @@ public final class EngineSettings {
         SessionLimits limits = SessionLimits.DEFAULT;
         return new MqttSettings(
                 listenHost(config),
-                isExposed(config),
                 isDefault && hasCertificate ? List.of(MQTT_PORT, MQTT_TLS_PORT) : configured.ports(),
                 configured.allowsFallback(),
                 tls.withClientAuth(config.get(ServerSetting.TLS_MQTT_CLIENT_AUTH)),

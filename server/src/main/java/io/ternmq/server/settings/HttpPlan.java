@@ -26,7 +26,7 @@ import org.agrona.concurrent.EpochClock;
  */
 public record HttpPlan(
         String host,
-        boolean hasExternalAddress,
+        boolean isExposed,
         PortList ports,
         Set<String> hostNames,
         TrustedProxies proxies,
@@ -51,7 +51,7 @@ public record HttpPlan(
         String origins = config.get(ServerSetting.MQTT_WEBSOCKET_ORIGINS).toLowerCase(Locale.ROOT);
         return new HttpPlan(
                 EngineSettings.listenHost(config),
-                external.isPresent(),
+                Exposure.of(config).isExposed(),
                 config.get(ServerSetting.HTTP_PORTS),
                 names,
                 TrustedProxies.parse(config.get(ServerSetting.HTTP_TRUSTED_PROXIES)),
@@ -79,7 +79,7 @@ public record HttpPlan(
     public HttpSettings settings(LiveSettings live, int brokerPort, EpochClock clock, boolean mayFallBack) {
         return new HttpSettings(
                 host,
-                hasExternalAddress,
+                isExposed,
                 ports.ports(),
                 mayFallBack && ports.allowsFallback(),
                 hostNames,

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param memory the node's one budget, so a plan serves only one start
  * @param definitionsFile empty for none
- * @param isExposed whether other machines can reach the ports, directly or through a proxy on this machine
  * @param proxyProtocolFrom the load balancers that may send a PROXY header
  * @param http null if HTTP is disabled
  * @param kafka null if Kafka is disabled
@@ -27,20 +26,18 @@ import org.jspecify.annotations.Nullable;
  */
 public record NodePlan(
         Path dataDirectory,
-        AccessMode access,
+        Exposure exposure,
         AccessPlan logins,
         SecretKeyFile keys,
         MemoryBudget memory,
         long reserveBytes,
         BackupSettings backups,
-        boolean backsUpWithoutLogin,
         String definitionsFile,
         long electionTimeoutMs,
         long orderLockMs,
         long offsetsRetentionMs,
         long initialRebalanceDelayMs,
         TransactionLimits kafkaTransactions,
-        boolean isExposed,
         TrustedProxies proxyProtocolFrom,
         ShardPlan firstShard,
         GatewayPlan gateways,
@@ -55,13 +52,12 @@ public record NodePlan(
         ShardPlan first = ShardPlan.of(0, config);
         return new NodePlan(
                 Path.of(config.get(ServerSetting.DATA_DIR)),
-                config.get(ServerSetting.ACCESS),
+                Exposure.of(config),
                 AccessPlan.of(config),
                 EngineSettings.secretKeys(config, true),
                 EngineSettings.memory(config),
                 config.get(ServerSetting.RESERVE_SIZE),
                 backups,
-                config.get(ServerSetting.BACKUP_WITHOUT_LOGIN),
                 config.get(ServerSetting.DEFINITIONS),
                 config.get(ServerSetting.CLUSTER_ELECTION_TIMEOUT),
                 config.get(ServerSetting.ORDER_LOCK_TIME),
@@ -70,7 +66,6 @@ public record NodePlan(
                 new TransactionLimits(
                         config.get(ServerSetting.KAFKA_TRANSACTION_TIMEOUT_MAX),
                         config.get(ServerSetting.KAFKA_TRANSACTIONAL_ID_RETENTION)),
-                EngineSettings.isExposed(config),
                 TrustedProxies.parse(config.get(ServerSetting.PROXY_PROTOCOL_FROM)),
                 first,
                 GatewayPlan.of(config),
@@ -80,6 +75,10 @@ public record NodePlan(
                 KafkaPlan.of(config, first.remoting()),
                 RegistrationPlan.of(config),
                 SchemaRegistryPlan.of(config));
+    }
+
+    public AccessMode access() {
+        return exposure.access();
     }
 
     public ProxyProtocol proxyProtocol(EpochClock clock) {

@@ -54,6 +54,9 @@ public record NodeStart(
         var first = new ShardSpec(0, layout, settings.get(ServerSetting.CLUSTER_BALANCE_DELAY));
         NodeConfig config = NodeConfig.of(settings, first, stored);
         SettingsByShard.check(settings, shards);
-        return new NodeStart(config, NodePlan.of(config.settings()), stored);
+        NodePlan plan = NodePlan.of(config.settings());
+        NodeTls.requireCredentials(settings);
+        plan.exposure().requireUsersForData(data);
+        return new NodeStart(config, plan, stored);
     }
 }

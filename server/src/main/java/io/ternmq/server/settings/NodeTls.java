@@ -15,22 +15,37 @@ import org.jspecify.annotations.Nullable;
 public final class NodeTls {
     private NodeTls() {}
 
-    /** Returns a warning if other machines can reach the inter-node port without being authenticated. */
+    /** @throws SettingException if other machines can reach the inter-node port, and nodes could prove nothing */
+    static void requireCredentials(ServerConfig config) {
+        if (!hasCredentials(config) && !isLoopback(config)) {
+            throw new SettingException(ServerSetting.CLUSTER_SECRET_FILE.key()
+                    + ": '' (expected: a file with a secret that all nodes share, as from 'openssl rand -base64 32', or"
+                    + " else cluster.tls-certificate, because other machines can reach this node). To add it to a running"
+                    + " cluster, begin with cluster.tls-mode=allowed; see docs/operate/cluster-tls.md");
+        }
+    }
+
+    /** Returns a warning while a node that other machines can reach has not finished turning on TLS. */
     public static Optional<String> warning(NodeConfig node) {
-        return isRequired(node.settings())
-                        || ListenAddress.of(node.listenHost()).isLoopbackAddress()
+        return isRequired(node.settings()) || isLoopback(node.settings())
                 ? Optional.empty()
-                : Optional.of("Anyone who can reach the inter-node port "
+                : Optional.of("Until cluster.tls-mode is required, anyone who can reach the inter-node port "
                         + node.cluster().own().peerAddress()
-                        + " can read messages and change the cluster. Set cluster.secret-file, and end with"
-                        + " cluster.tls-mode=required; see docs/operate/cluster-tls.md");
+                        + " can read messages and change the cluster; see docs/operate/cluster-tls.md");
+    }
+
+    private static boolean isLoopback(ServerConfig config) {
+        return ListenAddress.of(config.get(ServerSetting.HOST)).isLoopbackAddress();
+    }
+
+    private static boolean hasCredentials(ServerConfig config) {
+        return !config.get(ServerSetting.CLUSTER_SECRET_FILE).isEmpty()
+                || !config.get(ServerSetting.CLUSTER_TLS_CERTIFICATE).isEmpty();
     }
 
     /** Returns whether the inter-node port rejects callers that are not nodes of this cluster. */
     public static boolean isRequired(ServerConfig config) {
-        boolean hasCredentials = !config.get(ServerSetting.CLUSTER_SECRET_FILE).isEmpty()
-                || !config.get(ServerSetting.CLUSTER_TLS_CERTIFICATE).isEmpty();
-        return hasCredentials && config.get(ServerSetting.CLUSTER_TLS_MODE) == NodeTlsMode.REQUIRED;
+        return hasCredentials(config) && config.get(ServerSetting.CLUSTER_TLS_MODE) == NodeTlsMode.REQUIRED;
     }
 
     /**

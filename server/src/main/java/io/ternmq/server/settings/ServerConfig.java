@@ -35,7 +35,16 @@ public final class ServerConfig {
 
     /** Returns the text and source of a setting's value, even if it is the default. */
     public RawValue rawValue(Setting<?> setting) {
-        return rawValueByKey.getOrDefault(setting.key(), new RawValue(setting.defaultText(), "default"));
+        RawValue given = rawValueByKey.get(setting.key());
+        return given == null ? new RawValue(defaultText(setting), "default") : given;
+    }
+
+    /** Asking for client certificates would keep nobody out if plain text were accepted. */
+    private String defaultText(Setting<?> setting) {
+        return setting.equals(ServerSetting.TLS_REQUIRED)
+                        && !get(ServerSetting.TLS_CLIENT_AUTHORITIES).isEmpty()
+                ? "true"
+                : setting.defaultText();
     }
 
     /**
@@ -109,6 +118,6 @@ public final class ServerConfig {
     @SuppressWarnings("unchecked") // the value was parsed by this setting's own type
     public <T> T get(Setting<T> setting) {
         Object value = valueByKey.get(setting.key());
-        return value == null ? setting.parse(setting.defaultText(), "the defaults") : (T) value;
+        return value == null ? setting.parse(defaultText(setting), "the defaults") : (T) value;
     }
 }

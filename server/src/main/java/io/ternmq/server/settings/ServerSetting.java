@@ -122,7 +122,15 @@ public final class ServerSetting {
             "access",
             new OneOf<>(AccessMode.class),
             "auto",
-            "When clients must authenticate. auto: as soon as a user exists. required: always. off: " + "never.");
+            "When clients must log in. auto: if other machines can reach the server, or a user exists. required: "
+                    + "always. off: never, so whoever can reach the server is its administrator.");
+
+    public static final Setting<String> ACCESS_FIRST_ADMIN_FILE = define(
+            "access.first-admin-file",
+            Text.file().orEmpty(),
+            "",
+            "File with the lines user=NAME and secret=SECRET. A server that requires logins and has no users creates "
+                    + "this administrator. If empty: the user admin, with a new secret in admin.credentials in data.dir.");
 
     public static final Setting<String> ACCESS_RECOVERY_FILE = define(
             "access.recovery-file",
@@ -282,7 +290,7 @@ public final class ServerSetting {
             new YesNo(),
             "false",
             "Whether TLS is required for the clients of every protocol, except HTTP clients on this machine. "
-                    + "Otherwise both TLS and plaintext are accepted.");
+                    + "Otherwise both TLS and plaintext are accepted. Unless set, true if tls.client-authorities is set.");
 
     public static final Setting<String> TLS_CLIENT_AUTHORITIES = define(
             "tls.client-authorities",
@@ -704,7 +712,7 @@ public final class ServerSetting {
             "",
             "File with a secret that all nodes share, as from 'openssl rand -base64 32'. If set, nodes use mutual "
                     + "TLS and reject peers without the secret. A second line holds the next secret during a rotation. "
-                    + "Read at startup.");
+                    + "Read at startup. A node that other machines can reach needs this or cluster.tls-certificate.");
 
     public static final Setting<NodeTlsMode> CLUSTER_TLS_MODE = define(
             "cluster.tls-mode",
@@ -932,13 +940,6 @@ public final class ServerSetting {
             "1h",
             "How long purged, deleted and expired data stays on the disk if no backups are taken, so that a backup can"
                     + " still copy it. Unless set, at most log.retention-time.");
-
-    public static final Setting<Boolean> BACKUP_WITHOUT_LOGIN = define(
-            "backup.without-login",
-            new YesNo(),
-            "false",
-            "Whether other machines may run 'tern backup DEST' without a token, until the first user exists. They"
-                    + " can then read the whole log, but not access.key. Not allowed with access=off.");
 
     public static final Setting<String> STANDBY_SOURCE = define(
             "standby.source",

@@ -24,6 +24,9 @@ public record StandbyPlan(String source, String history, String credentials, Str
         if (!config.get(ServerSetting.STORE_URL).isEmpty()) {
             throw new SettingException("standby.source: set (expected: empty, since store.url is set)");
         }
+        if (ServerSetting.isInCluster(config)) {
+            NodeTls.requireCredentials(config);
+        }
         try {
             if (!plan.isSite()) {
                 BackupStore unused = BackupStore.of(plan.source, () -> 0);

@@ -1,5 +1,6 @@
 package io.ternmq.server.wiring;
 
+import io.ternmq.Credentials;
 import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.AdminException;
@@ -8,16 +9,17 @@ import io.ternmq.broker.account.Secrets;
 import io.ternmq.broker.admin.AdminExecutor;
 import io.ternmq.broker.admin.AdminService;
 import io.ternmq.node.admin.AdminCaller;
-import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.file.AtomicFile;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.server.settings.DataDirectory;
 import io.ternmq.server.settings.ServerSetting;
 import io.ternmq.server.settings.SettingException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,26 +29,33 @@ public final class FirstAdministrator {
     private static final long RETRY_MS = 1_000;
     private static final Logger LOG = LoggerFactory.getLogger(FirstAdministrator.class);
 
-    private FirstAdministrator() {}
+    private final @Nullable Credentials given;
+    private final String name;
+    private final Path file;
 
     /**
-     * Creates the administrator if no user exists, and writes the credentials to a file.
+     * @param given null to generate a secret, and to write it to a file in the data directory. An existing file is
+     *     replaced, because the user that it belongs to does not exist.
+     */
+    public FirstAdministrator(@Nullable Credentials given, Path dataDirectory) {
+        this.given = given;
+        this.name = given == null ? NAME : given.accessKey();
+        this.file = DataDirectory.firstAdministrator(dataDirectory);
+    }
+
+    /**
+     * Creates the administrator if no user exists.
      *
-     * @param file the credentials file. An existing file is replaced, because the user that it belongs to does not
-     *     exist.
      * @throws SettingException if the file cannot be written; no user is created then
      */
-    public static void createIfAbsent(AccessMode mode, AdminExecutor adminExecutor, Path file) {
-        if (mode != AccessMode.REQUIRED) {
-            return;
-        }
-        String first = adminExecutor.callAs(Principal.OWNER, adminService -> attempt(adminService, file, ""));
+    public void createIfAbsent(AdminExecutor adminExecutor) {
+        String first = adminExecutor.callAs(Principal.OWNER, adminService -> attempt(adminService, ""));
         if (!first.isEmpty()) {
             // The array needs no synchronization, because runs of a periodic task never overlap.
             String[] rejection = {first};
             adminExecutor.schedulePeriodic(RETRY_MS, adminService -> {
                 if (!rejection[0].isEmpty()) {
-                    rejection[0] = attempt(adminService, file, rejection[0]);
+                    rejection[0] = attempt(adminService, rejection[0]);
                 }
             });
         }
@@ -56,23 +65,39 @@ public final class FirstAdministrator {
      * Creates the administrator if no user exists, on a server that shares its database with others that may start at
      * the same time.
      */
-    public static void createIfAbsent(AccountAdmin accounts, Path file) {
+    public void createIfAbsent(AccountAdmin accounts) {
         if (!accounts.list().isEmpty()) {
             return;
         }
         try {
-            var unused = accounts.put(NAME, writeCredentials(file), AccountAdmin.Mode.CREATE);
-            LOG.info("Created the administrator {}; the secret is in {}", NAME, file);
+            var unused = accounts.put(name, credentials(), AccountAdmin.Mode.CREATE);
+            logCreated();
         } catch (AdminException rejected) {
             if (rejected.kind() == AdminException.Kind.UNAVAILABLE
                     || accounts.list().isEmpty()) {
                 throw rejected;
             }
-            boolean unused = file.toFile().delete(); // another server created the administrator first
+            discardCredentials(); // another server created the administrator first
         }
     }
 
-    private static AccountChange writeCredentials(Path file) {
+    private void logCreated() {
+        LOG.info(
+                "Created the administrator {}; the secret is in {}",
+                name,
+                given == null ? file : ServerSetting.ACCESS_FIRST_ADMIN_FILE.key());
+    }
+
+    private void discardCredentials() {
+        if (given == null) {
+            boolean unused = file.toFile().delete();
+        }
+    }
+
+    private AccountChange credentials() {
+        if (given != null) {
+            return new AccountChange(Role.ADMIN, null, null, given.secretKey(), null);
+        }
         String secret = Secrets.random();
         try {
             AtomicFile.replace(file, "user=" + NAME + "\nsecret=" + secret + "\n");
@@ -90,19 +115,19 @@ public final class FirstAdministrator {
      * @param before the previous attempt's rejection reason; the same reason is not logged again
      * @return the rejection reason; empty if a user now exists
      */
-    private static String attempt(AdminService adminService, Path file, String before) {
+    private String attempt(AdminService adminService, String before) {
         if (!adminService.accounts().list().isEmpty()) {
             return "";
         }
 
-        AccountChange administrator = writeCredentials(file);
+        AccountChange administrator = credentials();
         try {
-            var unused = adminService.accounts().put(NAME, administrator, AccountAdmin.Mode.CREATE);
+            var unused = adminService.accounts().put(name, administrator, AccountAdmin.Mode.CREATE);
         } catch (RejectedException rejected) {
             if (rejected.errorCode() != ErrorCode.NOT_PERMITTED && rejected.errorCode() != ErrorCode.BUSY) {
                 throw rejected; // the user may have been stored, so keep the file
             }
-            boolean unused = file.toFile().delete();
+            discardCredentials();
             if (!rejected.detail().equals(before)) {
                 LOG.warn(
                         "No user can log in yet. The first administrator is created as soon as this is resolved: {}",
@@ -111,8 +136,8 @@ public final class FirstAdministrator {
             return rejected.detail();
         }
 
-        adminService.appendAudit("user put", NAME, AdminCaller.OWNER.name(), Map.of("what", administrator.toString()));
-        LOG.info("Created the administrator {}; the secret is in {}", NAME, file);
+        adminService.appendAudit("user put", name, AdminCaller.OWNER.name(), Map.of("what", administrator.toString()));
+        logCreated();
         return "";
     }
 }

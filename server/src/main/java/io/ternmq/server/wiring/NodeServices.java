@@ -141,11 +141,10 @@ public final class NodeServices implements AutoCloseable {
         return new AdminSettings(
                 number -> number == 0 ? directory : DataDirectory.ofShard(directory, number),
                 plan.reserveBytes(),
-                plan.isExposed(),
+                plan.exposure().isExposed(),
                 plan.http() != null,
                 ShardSpec.PORTS_APART,
-                new ProcessMetrics(directory),
-                plan.backsUpWithoutLogin());
+                new ProcessMetrics(directory));
     }
 
     public LiveSettings settings() {

@@ -21,7 +21,7 @@ import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.messaging.FindUnfinished;
 import io.ternmq.node.messaging.ForwardTransport;
 import io.ternmq.node.permit.PermitTransport;
-import io.ternmq.server.settings.DataDirectory;
+import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.server.settings.LiveSettings;
 import io.ternmq.server.settings.NodePlan;
 import io.ternmq.server.settings.ServerSetting;
@@ -133,7 +133,7 @@ public final class ShardServer implements AutoCloseable {
             runtime.services().startBackgroundWork(local);
         }
 
-        logAccessWarnings(runtime.plan().isExposed(), broker);
+        logKeyProblem(broker);
     }
 
     private void sweep() {
@@ -165,8 +165,10 @@ public final class ShardServer implements AutoCloseable {
         }
         NodeAdmin admin = runtime.services().admin();
         NodePlan node = runtime.plan();
-        FirstAdministrator.createIfAbsent(
-                node.access(), adminExecutor, DataDirectory.firstAdministrator(node.dataDirectory()));
+        if (node.access() == AccessMode.REQUIRED) {
+            new FirstAdministrator(node.logins().firstAdministrator(), node.dataDirectory())
+                    .createIfAbsent(adminExecutor);
+        }
         readDefinitions(node.definitionsFile(), admin.as(AdminCaller.OWNER));
     }
 
@@ -186,15 +188,10 @@ public final class ShardServer implements AutoCloseable {
         ShardCountRecorder.record(local.adminExecutor(), count);
     }
 
-    private static void logAccessWarnings(boolean isExposed, Broker broker) {
+    private static void logKeyProblem(Broker broker) {
         String keyProblem = broker.authentication().keyProblem();
         if (keyProblem != null) {
             LOG.error("Signed requests cannot be authenticated: {}", keyProblem);
-        }
-        if (isExposed && !broker.authentication().isRequired()) {
-            LOG.warn("Anyone who can reach a RocketMQ or Kafka port of this server has full access, because it has no "
-                    + "users. To require authentication, run: tern user create admin --role admin --save "
-                    + "admin.credentials");
         }
     }
 

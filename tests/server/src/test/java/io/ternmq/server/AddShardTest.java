@@ -274,7 +274,8 @@ class AddShardTest {
         String external = "127.0.0.1:" + (ports.get(0) + 2);
         founderCount = nodes;
         isCluster = nodes > 1;
-        moreSettings = List.of("external.address=" + external, "cluster.follower-read-lag=1", "mqtt.enabled=false");
+        moreSettings = List.of(
+                "access=off", "external.address=" + external, "cluster.follower-read-lag=1", "mqtt.enabled=false");
         start(IntStream.range(0, nodes).toArray());
         Clusters.awaitLeaders(running.values());
         token = Files.readString(data(0).resolve("http-token")).strip();

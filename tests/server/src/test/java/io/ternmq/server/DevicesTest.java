@@ -163,6 +163,7 @@ class DevicesTest {
                     "http.port=" + (port - 3),
                     "mqtt.port=" + (port + 5),
                     "grpc.enabled=false",
+                    "access=off",
                     "connection.proxy-protocol-from=127.0.0.9",
                     "cluster.election-timeout=5s",
                     "cluster.balance-delay=1h",
@@ -200,6 +201,7 @@ class DevicesTest {
         TernServer server = start(
                 "tls.certificate=" + own.certificate(),
                 "tls.key=" + own.key(),
+                "tls.required=false",
                 "tls.client-authorities=" + certificate,
                 "tls.http-client-auth=none");
         int port = server.mqttPorts().get(0);

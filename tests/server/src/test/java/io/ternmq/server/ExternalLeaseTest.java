@@ -27,6 +27,7 @@ class ExternalLeaseTest {
                         "broker.port=" + port,
                         "grpc.enabled=false",
                         "mqtt.enabled=false",
+                        "access=off",
                         "external.address=" + external);
                 TernMQ mq = PatientClient.open("tern://" + external)) {
             assertThat(server.address()).isNotEqualTo(external);

@@ -33,6 +33,7 @@ class ExternalReadTest {
                         "broker.port=" + port,
                         "grpc.enabled=false",
                         "mqtt.enabled=false",
+                        "access=off",
                         "external.address=" + external);
                 TernMQ outside = open(external);
                 TernMQ inside = open(server.address())) {

@@ -70,9 +70,6 @@ class HttpAdministrationTest {
                     .firstValue("Set-Cookie")
                     .orElseThrow()
                     .split(";", 2)[0];
-            assertThat(ask(fixture, "DELETE", "/api/v1/tokens/setup", "", bearer)
-                            .body())
-                    .contains("users: none");
             ask(fixture, "PUT", "/api/v1/users/ada", "{\"role\": \"admin\", \"secret\": \"lovelace\"}", bearer);
             String asAda = " --timeout 60 --connect http://127.0.0.1:"
                     + fixture.server().httpPorts().get(0) + " --token "

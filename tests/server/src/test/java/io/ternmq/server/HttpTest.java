@@ -85,7 +85,7 @@ class HttpTest {
             assertThat(send(fixture, "GET", "/health/ready", "").statusCode()).isEqualTo(200);
             assertThat(send(fixture, "GET", "/api/v1/health", "", "Authorization", "Bearer " + token)
                             .body())
-                    .contains("no users: any client that can reach");
+                    .doesNotContain("open-access");
         }
     }
 

@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 
 /** A connection that sends any MQTT packet at any time, as no client library would. */
 public final class MqttPackets implements AutoCloseable {
-    static final int CONNECT = 0x10;
+    public static final int CONNECT = 0x10;
     static final int CONNACK = 0x20;
     static final int PUBLISH = 0x30;
     static final int PUBACK = 0x40;

@@ -15,6 +15,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
@@ -301,7 +302,11 @@ final class MqttWebSocketTest {
                 "tls.client-authorities=" + pem.certificate(),
                 "http.trusted-proxies=127.0.0.1")) {
             int port = proxied.server().httpPorts().get(0);
-            new HttpApi(port, "").text("PUT", "users/localhost", "{\"role\":\"admin\",\"secret\":\"the-long-secret\"}");
+            new HttpApi(
+                            port,
+                            Files.readString(folder.resolve("proxied/http-token"))
+                                    .strip())
+                    .text("PUT", "users/localhost", "{\"role\":\"admin\",\"secret\":\"the-long-secret\"}");
             try (var stranger = new MqttOverWebSocket(tls(pem, port))) {
                 assertThat(stranger.connect("stranger", 0x02)).isEqualTo(4);
             }

@@ -90,6 +90,7 @@ class PartitionNumbersTest {
                                 "grpc.enabled=false",
                                 "mqtt.enabled=false",
                                 "http.port=" + (port - 3),
+                                "access=off",
                                 "external.address=127.0.0.1:" + (port + 2)),
                         Stream.of(more))
                 .toArray(String[]::new);

@@ -46,7 +46,7 @@ class ReverseProxyTest {
         assumeTrue(Files.exists(NGINX), "nginx is not installed");
         Programs.assumeInstalled("curl");
         Programs.assumeInstalled("openssl");
-        fixture = ServerFixture.start(folder.resolve("data"), "http.trusted-proxies=127.0.0.1");
+        fixture = ServerFixture.start(folder.resolve("data"), "access=off", "http.trusted-proxies=127.0.0.1");
         direct = "http://127.0.0.1:" + fixture.server().httpPorts().get(0);
         int port = NodePorts.find(1).get(0);
         origin = "https://127.0.0.1:" + port;

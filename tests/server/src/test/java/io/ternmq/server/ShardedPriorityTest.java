@@ -43,6 +43,7 @@ class ShardedPriorityTest {
                 "grpc.enabled=false",
                 "mqtt.enabled=false",
                 "http.port=" + (port - 3),
+                "access=off",
                 "external.address=" + external);
         api = new HttpApi(
                 port - 3, Files.readString(folder.resolve("http-token")).strip());

@@ -26,7 +26,7 @@ export default {
   'certificate-expiring': ['证书即将过期', '证书过期后，校验证书的连接将失败', '替换证书文件；服务器会自动重新加载'],
   'certificate-invalid': ['证书无效', '校验证书的连接会失败', '替换证书文件；服务器会自动重新加载'],
   'certificate-rejected': ['新证书被拒绝', '继续使用原证书，直到它过期或服务器重启', '修正证书文件；服务器会自动重新加载'],
-  'open-access': ['未启用身份认证', '任何人都可以读取、发送和删除消息', '运行 tern user create admin --role admin --save admin.credentials 启用身份认证'],
+  'open-access': ['未启用身份认证', '任何人都可以读取、发送和删除消息', '为客户端配置凭据，然后以 access=required 重启；参见 docs/operate/security.md'],
   'open-node-port': ['节点间端口未受保护', '网络中的任何人都可以读取消息并更改集群', '设置 cluster.secret-file，最后设为 cluster.tls-mode=required；参见 docs/operate/cluster-tls.md'],
   'provider-unreachable': ['无法连接身份提供方', '任何人都无法通过身份提供方登录，使用新密钥签名的令牌会被拒绝', '检查身份提供方，以及设置 oidc.issuer 和 oidc.trust，或 oidc.workload.*'],
   'schema-registry-unreachable': ['无法使用 Schema Registry', '未缓存 Schema 的记录只能显示为字节，按其字段搜索会失败', '检查 Schema Registry，以及设置 schema-registry.*'],

@@ -178,9 +178,19 @@ public final class Authentication implements Authenticator {
                 + " (expected: the one that users' secrets were encrypted with, which all nodes of a cluster need)";
     }
 
-    /** Returns the key that encrypts the users' secrets. Throws if there are none, or if this node lacks it. */
+    /** Returns the fingerprint of the key that the secrets of users or alert channels need; empty if none does. */
+    public String neededKeyFingerprint() {
+        String ofUsers = state.get().get(KEY_FINGERPRINT);
+        if (ofUsers != null) {
+            return ofUsers;
+        }
+        byte[] key = state.get().ids(StateKind.ALERT_CHANNEL).isEmpty() ? new byte[0] : keys.known();
+        return key.length == 0 ? "" : keyFingerprint(key);
+    }
+
+    /** Returns the key that encrypts the stored secrets. Throws if there are none, or if this node lacks it. */
     public byte[] keyInUse() {
-        String problem = state.get().contains(KEY_FINGERPRINT) ? keyProblem() : "key file: no secret depends on it";
+        String problem = neededKeyFingerprint().isEmpty() ? "key file: no secret depends on it" : keyProblem();
         if (problem != null) {
             throw new RejectedException(ErrorCode.ILLEGAL, problem);
         }
@@ -222,6 +232,11 @@ public final class Authentication implements Authenticator {
             case REQUIRED -> true;
             case OFF -> false;
         };
+    }
+
+    @Override
+    public boolean isOff() {
+        return mode == AccessMode.OFF;
     }
 
     @Override

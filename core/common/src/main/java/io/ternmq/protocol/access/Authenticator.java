@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 public interface Authenticator {
     boolean isRequired();
 
+    /** Returns whether an operator has turned logins off, so that even other machines need none. */
+    boolean isOff();
+
     /** Returns the quotas of the users that this authenticator admits. */
     Quotas quotas();
 

@@ -4,6 +4,7 @@ import io.ternmq.log.index.PositionRanges;
 import io.ternmq.log.storage.FileNames;
 import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.log.storage.OpenMode;
+import io.ternmq.log.storage.SliceInput;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,6 +24,11 @@ public final class Checkpoints {
     private final ArchivedCheckpoints archive;
     /** Verified checkpoints, newest first. */
     private List<CheckpointSummary> retained = List.of();
+
+    /** Receives what {@link CheckpointedState#restoreSlice} does. */
+    public interface StateSink {
+        void restoreSlice(int slice, SliceInput in, long stamp);
+    }
 
     public Checkpoints(LogDirectory directory) {
         this.directory = directory;
@@ -147,6 +153,15 @@ public final class Checkpoints {
         try (CheckpointInput input = new CheckpointInput(name, directory.open(name, OpenMode.READ))) {
             return input.read(sink);
         }
+    }
+
+    /** Restores the state of a verified checkpoint, without the indexes. */
+    public void restoreState(String name, StateSink state) throws IOException {
+        read(name, (owner, number, stamp, in) -> {
+            if (owner == CheckpointLayout.OWNER_STATE) {
+                state.restoreSlice(number, in, stamp);
+            }
+        });
     }
 
     public CheckpointOutput create() throws IOException {

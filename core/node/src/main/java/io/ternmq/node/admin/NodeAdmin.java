@@ -120,18 +120,6 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
         return new ShardPortAdmin(this, dispatcher, threads, shard);
     }
 
-    /**
-     * Returns whether other machines can connect. If they can and no users exist, HTTP requests require the server's
-     * token.
-     */
-    public boolean isRemotelyReachable() {
-        return settings.isRemotelyReachable();
-    }
-
-    boolean backsUpWithoutLogin() {
-        return settings.backsUpWithoutLogin();
-    }
-
     @Override
     public boolean isReady() {
         return !node.router().isFenced()

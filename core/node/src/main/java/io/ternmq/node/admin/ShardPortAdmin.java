@@ -19,7 +19,6 @@ import io.ternmq.schedule.ScheduleRequests;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -35,38 +34,6 @@ public final class ShardPortAdmin {
 
     /** The caller name that is written to the audit log if the server has no users. */
     private static final String ANONYMOUS = "remoting";
-
-    /**
-     * The admin areas that anyone may use while the server has no users, because RocketMQ's own requests expose them
-     * anyway. If other machines can reach the server, the remaining areas require the HTTP API and its token.
-     */
-    private static final Set<String> OPEN_AREAS = Set.of(
-            "topics",
-            "groups",
-            "members",
-            "offsets",
-            "messages",
-            "deadLetters",
-            "timers",
-            "accounts",
-            "keyValues",
-            "schedules",
-            "audit");
-
-    /** The empty name asks for the server's shards and capabilities. */
-    private static final Set<String> OPEN_OPERATIONS = Set.of("", "monitor.health", "backups.site");
-
-    /** What {@code tern backup DEST} calls, except for reading the key. A standby can fence, so it needs a login. */
-    private static final Set<String> BACKUP_OPERATIONS = Set.of(
-            "backups.status",
-            "backups.pin",
-            "backups.checksum",
-            "backups.readLog",
-            "backups.readCheckpoint",
-            "backups.release",
-            "backups.copied",
-            "backups.report",
-            "backups.complete");
 
     private final NodeAdmin admin;
     private final AdminDispatcher dispatcher;
@@ -111,7 +78,7 @@ public final class ShardPortAdmin {
      * Executes an encoded {@link ClientAdminCall}.
      *
      * @param memory is charged with the encoded response, which the caller must release
-     * @throws RejectedException if the call is malformed, or not allowed on this port
+     * @throws RejectedException if the call is malformed
      */
     public CompletableFuture<byte[]> call(
             Principal principal, HostAddress from, byte[] encoded, MemoryLimit.Share memory) {
@@ -120,18 +87,6 @@ public final class ShardPortAdmin {
             call = ClientAdminCall.parse(encoded);
         } catch (IllegalArgumentException malformed) {
             throw new RejectedException(ErrorCode.ILLEGAL, String.valueOf(malformed.getMessage()));
-        }
-        String area = call.operation().split("\\.", 2)[0];
-        boolean mayBeAnyone = principal.name().isEmpty() && admin.isRemotelyReachable();
-        boolean isOpen = OPEN_OPERATIONS.contains(call.operation())
-                || OPEN_AREAS.contains(area)
-                || (admin.backsUpWithoutLogin() && BACKUP_OPERATIONS.contains(call.operation()));
-        if (mayBeAnyone && !isOpen) {
-            throw new RejectedException(
-                    ErrorCode.NOT_PERMITTED,
-                    area + ": not on this port, since the server has no users and other machines can reach it"
-                            + "; use --connect http://HOST:PORT with the content of the file http-token as --token,"
-                            + " or create a user");
         }
         return admin.submit(AdminLane.of(call.operation()), caller(principal, from, call.who()), server -> {
             // A small request may have a response of several megabytes, and the client might never read it, so

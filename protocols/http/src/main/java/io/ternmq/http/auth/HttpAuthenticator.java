@@ -22,7 +22,7 @@ public final class HttpAuthenticator {
     private final SessionCookies cookies;
     private final Authenticator authentication;
 
-    /** @param serverToken the server token; null if only local clients can connect */
+    /** @param serverToken the server token; null if only local clients can connect, or access is off */
     public HttpAuthenticator(@Nullable ServerToken serverToken, SessionCookies cookies, Authenticator authentication) {
         this.serverToken = serverToken;
         this.cookies = cookies;

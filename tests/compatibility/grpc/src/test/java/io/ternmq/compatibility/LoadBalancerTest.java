@@ -65,8 +65,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Three nodes with two shards, each in a network namespace that drops all packets to this process, and HAProxy in a
- * fourth, with ports of its own. The tests share the cluster. All clients sign their requests, which is checked once the
- * third test has created their user. The last test kills a node.
+ * fourth, with ports of its own. The tests share the cluster. All clients log in. The last test kills a node.
  */
 @Execution(ExecutionMode.SAME_THREAD)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -104,6 +103,7 @@ class LoadBalancerTest {
         NodeNetwork network = opened.get();
         CLUSTER.add(network);
         balancer = network.host(NODES);
+        Path credentials = Files.writeString(directory.resolve("admin"), "user=" + USER + "\nsecret=" + SECRET);
         nodes = ServerProcess.startCluster(
                 NODES,
                 network,
@@ -112,6 +112,8 @@ class LoadBalancerTest {
                         "cluster.shards", "2",
                         "cluster.election-timeout", "5s",
                         "cluster.balance-delay", "1h",
+                        "access", "required",
+                        "access.first-admin-file", credentials.toString(),
                         "external.address", address(REMOTING),
                         "transaction.timeout", "1s",
                         "transaction.check-interval", "1s",
@@ -270,11 +272,6 @@ class LoadBalancerTest {
         }
         Waiting.soon().untilAsserted(() -> assertThat(received).containsOnly("http"));
 
-        // MQTT on an exposed server needs a user.
-        Waiting.soon()
-                .pollInterval(Duration.ofMillis(500))
-                .ignoreExceptions()
-                .untilAsserted(() -> admin.createUser(address(REMOTING), USER, SECRET, "Super"));
         var options = new MqttConnectionOptions();
         options.setUserName(USER);
         options.setPassword(SECRET.getBytes(UTF_8));

@@ -20,7 +20,8 @@ class ServerSettingsTest {
 
     @Test
     void clientsReceiveTheAdvertisedAddress() throws Exception {
-        Map<String, String> settings = Map.of("server.host", "0.0.0.0", "server.advertise", "127.0.0.2");
+        Map<String, String> settings =
+                Map.of("access", "off", "server.host", "0.0.0.0", "server.advertise", "127.0.0.2");
         try (var server = ServerProcess.start(settings)) {
             mq.connectTo(server.address());
             String topic = mq.topic(1);

@@ -93,6 +93,7 @@ final class ServerProcess implements AutoCloseable {
      */
     static ServerProcess startBehind(int externalPort, Map<String, String> settings) {
         var all = new HashMap<>(settings);
+        all.putIfAbsent("access", "off");
         all.put("server.advertise", "127.0.0.2");
         all.put("external.address", LOOPBACK + ":" + externalPort);
         all.put("external.port", Integer.toString(externalPort));
@@ -150,6 +151,9 @@ final class ServerProcess implements AutoCloseable {
                 command.addAll(
                         command(folder, NODE_PORT, inCluster(nodes, certificates.settings(network.host(i)), settings)));
                 command.addAll(List.of("--host", network.host(i)));
+                if (!settings.containsKey("access")) {
+                    command.addAll(List.of("--set", "access=off"));
+                }
                 var server = new ServerProcess(command, folder, network.host(i), NODE_PORT);
                 server.disk = disk;
                 servers.add(server);

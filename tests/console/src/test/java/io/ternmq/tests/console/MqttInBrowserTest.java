@@ -82,6 +82,7 @@ final class MqttInBrowserTest {
                 Console.Setup.SERVER,
                 folder.resolve("data"),
                 "mqtt.port=0",
+                "access=off",
                 "http.trusted-proxies=127.0.0.1",
                 "mqtt.websocket-origins=" + origin("127.0.0.1"));
         browser = Browser.start(Browser.program().orElseThrow(), folder.resolve("browser"));

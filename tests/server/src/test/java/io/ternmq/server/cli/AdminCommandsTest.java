@@ -1,7 +1,6 @@
 package io.ternmq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Message;
@@ -19,7 +18,6 @@ import io.ternmq.server.ServerFixture;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -94,69 +92,6 @@ class AdminCommandsTest {
                 Optional.empty(),
                 Optional.empty());
         return new CliConnection(options);
-    }
-
-    @Test
-    void aBackupWithoutALoginGetsNoKeyAndEndsWithTheFirstUser() throws Exception {
-        start("server.host=0.0.0.0", "server.advertise=127.0.0.1", "backup.without-login=true");
-        tern.succeed("topic create orders");
-        tern.succeed("backup " + folder.resolve("plain"));
-        tern.succeed("backup " + folder.resolve("plain") + " --keep 1");
-
-        try (var connection = connect()) {
-            var backups = connection.serverAdmin(PATIENCE).backups();
-            assertThatThrownBy(() -> backups.wrappedAccessKey(new byte[1])).hasMessageContaining("not on this port");
-            assertThatThrownBy(backups::start).hasMessageContaining("not on this port");
-            assertThatThrownBy(() -> backups.follow("standby", 0)).hasMessageContaining("not on this port");
-            assertThatThrownBy(() -> backups.fence("a", "b")).hasMessageContaining("not on this port");
-        }
-
-        // The same caller can become an administrator, so the setting gives it nothing new.
-        tern.succeed("user create admin --role admin");
-        tern.fail("backup " + folder.resolve("plain"));
-    }
-
-    @Test
-    void aBackupWithoutALoginIsRejectedWhereNoUserWouldEndIt() {
-        assertThatThrownBy(() -> start("access=off", "backup.without-login=true"))
-                .hasMessageContaining("backup.without-login: true with access=off (expected");
-    }
-
-    @Test
-    void withoutUsersAReachableServerRequiresItsTokenForNonRocketMqOperations() throws Exception {
-        start("server.host=0.0.0.0", "server.advertise=127.0.0.1");
-        tern.succeed("topic create orders");
-        tern.fail("alert channel ops --kind webhook --url http://127.0.0.1:1/hook --off");
-        assertThat(tern.err()).contains("alerts: not on this port", "--connect http://", "--token");
-        try (var connection = connect()) {
-            var admin = connection.serverAdmin(PATIENCE);
-            List<Runnable> calls = List.of(
-                    () -> admin.shard("broker-a").alerts().channels(),
-                    () -> admin.definitions().export(),
-                    () -> admin.cluster().nodes(),
-                    () -> admin.monitor().metrics(),
-                    () -> admin.backups().pin(),
-                    () -> admin.transactions().commit(1),
-                    () -> admin.jobs().stop(1));
-            calls.forEach(call -> assertThatThrownBy(call::run).hasMessageContaining("not on this port"));
-        }
-
-        String http = " --http http://127.0.0.1:" + server.server().httpPorts().get(0);
-        assertThat(tern.alone(("alert channels" + http).split(" "))).isEqualTo(ExitStatus.FAILED);
-        String token = Files.readString(folder.resolve("data/http-token")).strip();
-        assertThat(alert("channels --json" + http + " --token=" + token)).isEqualTo("[]\n");
-
-        String from = "tern://" + server.address();
-        String to = "file:" + folder.resolve("copy");
-        assertThat(tern.alone("copy", from, to)).isEqualTo(ExitStatus.FAILED);
-        assertThat(tern.err())
-                .contains("nothing was copied", "--from-credentials")
-                .doesNotContain("--token");
-
-        Path credentials = folder.resolve("admin.credentials");
-        tern.succeed("user create admin --role admin --save " + credentials);
-        tern.succeed("alert channels --credentials " + credentials);
-        tern.succeedAlone("copy", from, to, "--from-credentials", credentials.toString());
     }
 
     private String alert(String words) {

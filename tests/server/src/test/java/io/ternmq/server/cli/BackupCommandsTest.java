@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ternmq.Backup;
+import io.ternmq.JobResult;
 import io.ternmq.Message;
 import io.ternmq.Producer;
 import io.ternmq.TernMQ;
@@ -20,6 +21,7 @@ import io.ternmq.web.WebServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Random;
 import java.util.Set;
@@ -253,6 +255,55 @@ class BackupCommandsTest {
 
     private static String[] with(String[] settings, String... more) {
         return Stream.concat(Stream.of(settings), Stream.of(more)).toArray(String[]::new);
+    }
+
+    @Test
+    void withoutUsersABackupStillHasTheKeyOfTheAlertChannels() throws Exception {
+        try (var server = ServerFixture.start(folder.resolve("data"))) {
+            var tern = new ServerCommands(server.address());
+            tern.succeed("alert channel ops --kind webhook --url http://127.0.0.1:1/hook --off");
+            tern.succeed("backup " + encryptedDestination());
+            tern.succeed("backup " + folder.resolve("plain"));
+        }
+
+        alone.succeedAlone("restore", encryptedDestination(), "--data=" + folder.resolve("restored"));
+        assertThat(folder.resolve("restored/access.key")).hasSameTextualContentAs(folder.resolve("data/access.key"));
+        assertThat(alone.alone("restore", folder.resolve("plain").toString(), "--data=" + folder.resolve("other")))
+                .isEqualTo(ExitStatus.USAGE);
+        assertThat(alone.err()).contains("--key: missing");
+    }
+
+    @Test
+    void restoredJobsKeepTheirKeysAndReplaceNoJobSentSince() throws Exception {
+        Path backups = folder.resolve("backups");
+        try (var server = ServerFixture.start(folder.resolve("data"));
+                TernMQ mq = PatientClient.open("tern://" + server.address())) {
+            var tern = new ServerCommands(server.address());
+            Producer producer = mq.producer().open();
+            Message timeout = Message.to("timeouts").delay(Duration.ofHours(1));
+            Stream.of("paid", "extended", "fired", "untouched")
+                    .forEach(key -> producer.send(timeout.replacing(key).body(key + " (old)")));
+            tern.succeed("backup " + backups);
+            mq.admin().deleteTopic("timeouts");
+            mq.admin().putTopic("timeouts", 1);
+            producer.send(timeout.replacing("extended").body("extended (new)"));
+            producer.send(Message.to("timeouts")
+                    .delay(Duration.ofMillis(1))
+                    .replacing("fired")
+                    .body("fired (new)"));
+            patiently().untilAsserted(() -> {
+                tern.succeed("list timeouts --json");
+                assertThat(tern.bodies()).containsExactly("fired (new)");
+            });
+
+            tern.succeed("restore " + backups + " --topic timeouts");
+
+            assertThat(tern.err()).contains("2 jobs were left out");
+            assertThat(producer.cancel("timeouts", "paid")).isEqualTo(JobResult.CANCELLED);
+            assertThat(mq.admin().delayed("timeouts").next(10))
+                    .map(timer -> timer.message().text())
+                    .containsExactlyInAnyOrder("extended (new)", "untouched (old)");
+        }
     }
 
     private String encryptedDestination() throws IOException {

@@ -19,6 +19,7 @@ import io.ternmq.server.settings.ServerSetting;
 import io.ternmq.server.settings.SettingException;
 import io.ternmq.server.settings.StoredNode;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -221,6 +222,15 @@ class StoredNodeTest {
     private ServerConfig settings(String options) {
         List<String> arguments = new ArrayList<>(List.of("--data", data.toString()));
         arguments.addAll(List.of(options.split(" ")));
+        if (options.contains("--host 0.0.0.0")) {
+            Path secret = data.resolve("cluster.secret");
+            try {
+                Files.writeString(secret, "c2VjcmV0IG9mIHRoZSBub2RlcyBvZiB0aGlzIHRlc3Q=");
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            arguments.add("--set=cluster.secret-file=" + secret);
+        }
         return ServerArguments.parse(arguments).settings();
     }
 

@@ -112,6 +112,7 @@ class KafkaAclTest {
                 "tls.certificate=" + own.certificate(),
                 "tls.key=" + own.key(),
                 "kafka.certificate-login=true",
+                "tls.required=false",
                 "tls.client-authorities=" + authorities);
         tern("user create root --role admin --save " + folder.resolve("root") + " --secret-file "
                 + Files.writeString(folder.resolve("secret"), SECRET));
@@ -537,6 +538,7 @@ class KafkaAclTest {
                 1,
                 "tls.certificate=" + own.certificate(),
                 "tls.key=" + own.key(),
+                "tls.required=false",
                 "tls.client-authorities=" + device.certificate(),
                 "kafka.certificate-login=true",
                 "tls.principal-mapping-rules=RULE:^CN=(dev).*$/$1@acme/U,DEFAULT")) {
@@ -611,6 +613,7 @@ class KafkaAclTest {
                 1,
                 "tls.certificate=" + own.certificate(),
                 "tls.key=" + own.key(),
+                "tls.required=false",
                 "tls.client-authorities=" + device.certificate())) {
             Path saved = other.resolve("device");
             usual.tern(

@@ -86,7 +86,8 @@ class KafkaBackpressureTest {
 
     @Test
     void forwardedBatchesKeepTheirOrder() throws Exception {
-        try (KafkaSetup cluster = KafkaSetup.cluster(folder, 1, SMALL_BUDGET, "external.kafka-address=127.0.0.1:1")) {
+        try (KafkaSetup cluster =
+                KafkaSetup.cluster(folder, 1, SMALL_BUDGET, "access=off", "external.kafka-address=127.0.0.1:1")) {
             int follower = (cluster.kafkaPorts().indexOf(createTopic(cluster)) + 1) % 3;
             assertStoredInOrder(cluster.clientPorts().get(follower) + 5);
         }

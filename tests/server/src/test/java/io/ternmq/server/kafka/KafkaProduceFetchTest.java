@@ -243,7 +243,8 @@ class KafkaProduceFetchTest {
     @Test
     @Tag("slow")
     void aClientOfTheExternalAddressSeesOneBrokerThatServesAllShards(@TempDir Path folder) throws Exception {
-        try (KafkaSetup cluster = KafkaSetup.cluster(folder, 2, "external.address=localhost:" + FreePorts.take());
+        try (KafkaSetup cluster =
+                        KafkaSetup.cluster(folder, 2, "access=off", "external.address=localhost:" + FreePorts.take());
                 TernMQ admin = PatientClient.open(cluster.url())) {
             for (int clientPort : cluster.clientPorts()) {
                 String bootstrap = "bootstrap.servers=127.0.0.1:" + (clientPort + 5);

@@ -72,6 +72,7 @@ class FanOutTest {
                             ? "--set=external.address=127.0.0.1:" + (port + 2)
                             : "--cluster=127.0.0.1:" + ports.get(0) + ",127.0.0.1:" + ports.get(1),
                     "--set=cluster.election-timeout=8s",
+                    "--set=access=off",
                     "--set=mqtt.port=" + MQTT.port(port));
             PROCESSES.add(new ProcessBuilder(command)
                     .redirectErrorStream(true)

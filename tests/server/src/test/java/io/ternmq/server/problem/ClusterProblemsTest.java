@@ -29,6 +29,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,6 +90,10 @@ class ClusterProblemsTest {
                 2,
                 Stream.concat(CLOCK_AHEAD.stream(), tern().stream()).toList(),
                 "node.zone=a",
+                "access=off",
+                "cluster.secret-file="
+                        + Files.writeString(folder.resolve("secret"), "c2VjcmV0IG9mIHRoZSBub2RlcyBvZiB0aGlzIHRlc3Q="),
+                "cluster.tls-mode=allowed",
                 "server.host=0.0.0.0",
                 "server.advertise=127.0.0.1");
         awaitLeader(0);

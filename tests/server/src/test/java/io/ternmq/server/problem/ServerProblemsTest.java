@@ -164,11 +164,9 @@ class ServerProblemsTest {
         int external = NodePorts.find(1).get(0);
         try (var webhook = new Webhook(clock::advance);
                 var failing = new Webhook();
-                var server = start("data", "external.address=127.0.0.1:" + external, "external.port=" + external)) {
-            String setupToken =
-                    Files.readString(folder.resolve("data/http-token")).strip();
-            ProblemViews views =
-                    ProblemViews.of(server, lines).loggedIn(setupToken, null).notifying(webhook);
+                var server = start(
+                        "data", "access=off", "external.address=127.0.0.1:" + external, "external.port=" + external)) {
+            ProblemViews views = ProblemViews.of(server, lines).notifying(webhook);
             failing.respondWith(500);
             views.http().text("PUT", "alerts/channels/chat", failing.channel());
             try (TernMQ mq = PatientClient.open("tern://" + server.address())) {
@@ -178,17 +176,24 @@ class ServerProblemsTest {
 
             views.awaitBegin(OPEN_ACCESS, DEAD_LETTERS, CLOCK_BEHIND);
             views.awaitBegin(CHANNEL_FAILING);
-            var anonymous = new CommandRun();
-            assertThat(views.run(anonymous, "doctor", false)).isOne();
-            assertThat(anonymous.out()).contains("--token", "[open-access]").doesNotContain("start the server");
 
             clock.advance(Duration.ofDays(1));
             failing.respondWith(200);
             views.tern("alert test chat");
             assertThat(views.http().text("GET", "problems", "")).doesNotContain(CHANNEL_FAILING.code());
             views.tern("dlq purge billing --yes");
-            Path admin = folder.resolve("admin.credentials");
-            views.tern("user create admin --role admin --save " + admin);
+            views.awaitEnd(DEAD_LETTERS, CLOCK_BEHIND, CHANNEL_FAILING);
+        }
+    }
+
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
+    void theSetupTokenIsAProblemUntilItIsRevoked() throws Exception {
+        try (var server = start("data", "http.trusted-proxies=127.0.0.1")) {
+            Path admin = folder.resolve("data/admin.credentials");
+            ProblemViews views = ProblemViews.of(server, lines)
+                    .loggedIn(
+                            Files.readString(folder.resolve("data/http-token")).strip(), admin);
             String token = views.http()
                     .json("POST", "tokens", "{\"user\": \"admin\"}")
                     .get("token")
@@ -196,7 +201,7 @@ class ServerProblemsTest {
             views.loggedIn(token, admin).awaitBegin(SETUP_TOKEN);
 
             views.tern("token delete setup");
-            views.awaitEnd(OPEN_ACCESS, DEAD_LETTERS, CLOCK_BEHIND, CHANNEL_FAILING, SETUP_TOKEN);
+            views.awaitEnd(SETUP_TOKEN);
         }
     }
 

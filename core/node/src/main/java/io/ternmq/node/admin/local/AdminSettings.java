@@ -15,7 +15,6 @@ import java.util.function.Supplier;
  * @param recordsHistory whether the key metrics are sampled and stored
  * @param portsApart the distance between the ports of consecutive shards
  * @param processMetrics supplies the metrics of this process
- * @param backsUpWithoutLogin whether other machines may read the log for a backup until the first user exists
  */
 public record AdminSettings(
         IntFunction<Path> shardDirectory,
@@ -23,15 +22,4 @@ public record AdminSettings(
         boolean isRemotelyReachable,
         boolean recordsHistory,
         int portsApart,
-        Supplier<List<MetricsSnapshot.Family>> processMetrics,
-        boolean backsUpWithoutLogin) {
-    public AdminSettings(
-            IntFunction<Path> shardDirectory,
-            long reserveBytes,
-            boolean isRemotelyReachable,
-            boolean recordsHistory,
-            int portsApart,
-            Supplier<List<MetricsSnapshot.Family>> processMetrics) {
-        this(shardDirectory, reserveBytes, isRemotelyReachable, recordsHistory, portsApart, processMetrics, false);
-    }
-}
+        Supplier<List<MetricsSnapshot.Family>> processMetrics) {}

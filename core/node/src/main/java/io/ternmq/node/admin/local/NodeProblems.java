@@ -265,13 +265,13 @@ public final class NodeProblems {
         return failedBackups;
     }
 
-    /** Only the metadata shard's leader is sure to know whether there are users. */
+    /** Only the metadata shard's leader reports this, so that a cluster lists it once. */
     private List<HealthProblem> openAccess() {
         return settings.isRemotelyReachable()
                         && node.router().metadata().local() != null
                         && !node.authentication().isRequired()
                 ? List.of(ProblemKind.OPEN_ACCESS.at(
-                        "", "no users: any client that can reach a RocketMQ or Kafka port has full access"))
+                        "", "access=off: any client that can reach this server has full access"))
                 : List.of();
     }
 
