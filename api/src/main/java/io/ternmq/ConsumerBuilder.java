@@ -10,6 +10,10 @@ import java.util.concurrent.Executor;
  * <p>The group's messages are distributed among its members. Those of one {@link TernMQ} instance must use the same
  * filter for a topic. Those of different instances may differ, as in a rolling deployment: a message is skipped only if
  * no running member wants it.
+ *
+ * <p>The messages of each {@linkplain Message#orderingGroup ordering group} are handled one after the other, in the order
+ * of their sends, and a failing one blocks its group until it succeeds or is dead-lettered. The key of a Kafka record or of
+ * a keyed job counts as its ordering group. All other messages are handled in parallel.
  */
 public interface ConsumerBuilder {
 
@@ -83,14 +87,23 @@ public interface ConsumerBuilder {
     ConsumerBuilder executor(Executor executor);
 
     /**
-     * Consumes the messages of each ordering group sequentially. Messages without an ordering group are consumed
-     * sequentially within their partition, which keeps those with the same first {@linkplain Message#key key} in order.
-     * Different ordering groups are consumed in parallel, up to the {@link #concurrency}. A failing message blocks only
-     * its own ordering group or, if it has none, other messages without one.
+     * Also keeps the order of messages without an ordering group. They are consumed sequentially within their partition,
+     * which keeps those with the same first {@linkplain Message#key key} in order. A failing one blocks the others without
+     * an ordering group.
      *
      * @return this builder
      */
     ConsumerBuilder ordered();
+
+    /**
+     * Ignores ordering groups, so that all messages are handled in parallel and a failing one blocks no other. The last
+     * call of this method or {@link #ordered} counts.
+     *
+     * @return this builder
+     */
+    default ConsumerBuilder unordered() {
+        throw new UnsupportedException("unordered (expected: an engine of this version of TernMQ)");
+    }
 
     /**
      * Delivers every message to every member. Offsets are stored in the file given to {@link #offsetsIn}. Without such
@@ -149,7 +162,7 @@ public interface ConsumerBuilder {
      * {@link java.util.concurrent.TimeoutException}. If the handler ignores the interrupt, its leases are no longer renewed.
      * Its messages are then redelivered after the {@linkplain #invisible invisible time}, even while it still runs.
      *
-     * <p>An {@linkplain #ordered ordered} consumer and a member of a fair group instead keep the leases until the
+     * <p>A message that is handled in order, or in a fair group, instead keeps its lease until the
      * handler returns. Until then its ordering key is blocked, and it counts against its fair key's concurrency limit.
      *
      * @param timeout 1 ms to 365 days; unlimited by default

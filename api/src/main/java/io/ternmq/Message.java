@@ -312,7 +312,7 @@ public final class Message {
     }
 
     /**
-     * Sets the ordering group (RocketMQ's message group). Ordered consumers process the messages of one ordering group
+     * Sets the ordering group (RocketMQ's message group). Consumers process the messages of one ordering group
      * sequentially.
      *
      * @param group a non-empty name

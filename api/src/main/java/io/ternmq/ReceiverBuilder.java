@@ -1,6 +1,11 @@
 package io.ternmq;
 
-/** Configures a {@link Receiver}. Not thread-safe. */
+/**
+ * Configures a {@link Receiver}. Not thread-safe.
+ *
+ * <p>By default, a message with an {@linkplain Message#orderingGroup ordering group} is received only after the earlier
+ * ones of that group have been acknowledged or dead-lettered.
+ */
 public interface ReceiverBuilder {
 
     /**
@@ -12,11 +17,22 @@ public interface ReceiverBuilder {
     ReceiverBuilder filter(Filter filter);
 
     /**
-     * Delivers the messages of each ordering group sequentially.
+     * Also keeps the order of a partition's messages without an ordering group. Each receive then returns consecutive
+     * messages of one group.
      *
      * @return this builder
      */
     ReceiverBuilder ordered();
+
+    /**
+     * Ignores ordering groups, so that no message waits for another. The last call of this method or {@link #ordered}
+     * counts.
+     *
+     * @return this builder
+     */
+    default ReceiverBuilder unordered() {
+        throw new UnsupportedException("unordered (expected: an engine of this version of TernMQ)");
+    }
 
     /**
      * Joins a canary lane, so that this receiver gets the messages sent to that lane.

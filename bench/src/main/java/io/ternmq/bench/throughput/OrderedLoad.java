@@ -99,7 +99,7 @@ public final class OrderedLoad {
                     remaining.countDown();
                 });
         long startNs = System.nanoTime();
-        Subscription subscription = (isOrdered ? consumer.ordered() : consumer).start();
+        Subscription subscription = (isOrdered ? consumer.ordered() : consumer.unordered()).start();
         try (subscription) {
             boolean unusedDrained = remaining.await(ROUND_SECONDS_MAX, TimeUnit.SECONDS);
             if (misplaced.get() > 0) {

@@ -17,6 +17,7 @@ import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.protocol.receive.LeasedMessageSink;
 import io.ternmq.protocol.receive.OffsetReadResult;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.receive.ReceiveCollector;
 import io.ternmq.protocol.receive.ReceiveOutcome;
 import io.ternmq.protocol.receive.ResponseCollector;
@@ -104,7 +105,7 @@ final class OutrunReadTest {
                         0,
                         ALL,
                         false,
-                        false,
+                        Ordering.NONE,
                         false,
                         false,
                         1,

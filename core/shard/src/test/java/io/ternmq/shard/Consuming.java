@@ -6,6 +6,7 @@ import io.ternmq.protocol.receive.ChangedLease;
 import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.receive.LeaseStatus;
 import io.ternmq.protocol.receive.LeasedMessages;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.protocol.receive.ReceiveOutcome;
 import io.ternmq.protocol.receive.Settlement;
@@ -93,7 +94,7 @@ final class Consuming {
                 queueId,
                 fromLatest,
                 tagFilter::test,
-                ordered,
+                ordered ? Ordering.ALL : Ordering.NONE,
                 withRetries,
                 waitMs == 0 ? 0 : fixture.clock.time() + waitMs,
                 member);

@@ -200,8 +200,8 @@ class StoredBatchTest {
         List<Item> skewed = new ArrayList<>(items(0, 2, 10_000));
         skewed.addAll(items(2, 10, 1));
         shard.sendBatch(TOPIC, 0, true, skewed);
-        var plan = DeliveryPlan.of(
-                new LeasedMessages(TOPIC, 0, queueNo, new long[] {0, 1, 3}, new int[] {1, 1, 1}, new boolean[3]));
+        var plan = DeliveryPlan.of(new LeasedMessages(
+                TOPIC, 0, queueNo, new long[] {0, 1, 3}, new int[] {1, 1, 1}, new boolean[3], false));
         var wanted = new LeasedMessageReader.Wanted(
                 TOPIC, null, 16, DeletedTopics.of(shard.shard().catalog()), 0);
 

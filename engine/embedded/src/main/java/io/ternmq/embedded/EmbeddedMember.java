@@ -19,6 +19,7 @@ import io.ternmq.protocol.receive.DeliveryMode;
 import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.receive.LeaseStatus;
 import io.ternmq.protocol.receive.LeasedMessageSink;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.receive.ReceiveCollector;
 import io.ternmq.protocol.receive.ReceiveOutcome;
 import io.ternmq.protocol.receive.Settlement;
@@ -83,7 +84,7 @@ final class EmbeddedMember implements GroupMember {
                     .count(request.countMax())
                     .leaseMs(request.invisible().toMillis())
                     .waitMs(request.waitAtMost().toMillis())
-                    .ordered(options.ordered())
+                    .ordering(options.ordering())
                     .perKeyMax(request.perKeyMax())
                     .lane(options.lane().orElse(""), name);
             client.messaging().receive(client, client.shard(), receive, pending);
@@ -131,7 +132,7 @@ final class EmbeddedMember implements GroupMember {
         @Override
         public void onSuccess(ReceiveOutcome end) {
             if (end.kind() == ReceiveOutcome.Kind.FOUND) {
-                deliveryMode = end.mode();
+                setDeliveryMode(end.mode());
             }
             if (end.kind() == ReceiveOutcome.Kind.TOO_MANY_WAIT) {
                 result().completeExceptionally(
@@ -140,6 +141,10 @@ final class EmbeddedMember implements GroupMember {
                 messages().forEach(EmbeddedMember.this::putBackQuietly);
             }
         }
+    }
+
+    private synchronized void setDeliveryMode(DeliveryMode mode) {
+        deliveryMode = mode.with(Ordering.stronger(mode.ordering(), deliveryMode.ordering()));
     }
 
     private void putBackQuietly(LeasedMessage message) {

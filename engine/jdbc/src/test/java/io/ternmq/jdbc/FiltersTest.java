@@ -17,6 +17,7 @@ import io.ternmq.engine.MemberOptions;
 import io.ternmq.jdbc.consume.DetachedLeases;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.spi.Address;
 import io.ternmq.spi.OpenOptions;
@@ -69,7 +70,7 @@ class FiltersTest {
                         "billing",
                         MemberOptions.Mode.LEASED,
                         Map.of("orders", Filter.tags("refunded")),
-                        true,
+                        Ordering.ALL,
                         Optional.empty(),
                         StartAt.EARLIEST);
                 member = engine.join(options, () -> {}).join();

@@ -24,6 +24,7 @@ import io.ternmq.jdbc.consume.DetachedLeases;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.jdbc.server.Queries;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.spi.Address;
 import io.ternmq.spi.OpenOptions;
@@ -250,7 +251,7 @@ class LostCommitsTest {
                 "billing",
                 MemberOptions.Mode.LEASED,
                 Map.of("orders", Filter.all()),
-                true,
+                Ordering.ALL,
                 Optional.empty(),
                 StartAt.EARLIEST);
         return engine.join(options, () -> {}).join();

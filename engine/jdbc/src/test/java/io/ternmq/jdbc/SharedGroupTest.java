@@ -21,6 +21,7 @@ import io.ternmq.engine.MemberOptions;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.jdbc.server.Queries;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.runtime.EngineMQ;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -184,7 +185,7 @@ class SharedGroupTest {
                     topic,
                     MemberOptions.Mode.LEASED,
                     Map.of(topic, Filter.all()),
-                    false,
+                    Ordering.NONE,
                     Optional.empty(),
                     StartAt.EARLIEST);
             try (GroupMember member = engine.join(options, () -> {}).join()) {

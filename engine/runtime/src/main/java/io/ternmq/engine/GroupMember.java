@@ -49,7 +49,7 @@ public interface GroupMember extends AutoCloseable {
      * @param waitAtMost how long to wait for the first message
      * @param attemptsMax see {@link #retry}
      * @param perKeyMax for an ordered member: if positive, the result may hold several ordering keys, with up to this
-     *     many messages each; if 0, it holds one key
+     *     many messages each; if 0, it holds one key, or with {@code Ordering.KEYS} one message of each key
      */
     record LeaseRequest(
             String topic, int countMax, Duration invisible, Duration waitAtMost, int attemptsMax, int perKeyMax) {
@@ -140,7 +140,10 @@ public interface GroupMember extends AutoCloseable {
         return false;
     }
 
-    /** Returns how the messages of the topic's latest receive were delivered. */
+    /**
+     * Returns how the messages of the topic's latest receive were delivered. Receives can overlap, so the ordering is the
+     * strongest so far.
+     */
     default DeliveryMode deliveryMode(String topic) {
         return DeliveryMode.PLAIN;
     }

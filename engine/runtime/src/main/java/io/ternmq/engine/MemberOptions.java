@@ -3,6 +3,7 @@ package io.ternmq.engine;
 import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.StartAt;
+import io.ternmq.protocol.receive.Ordering;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -11,12 +12,12 @@ import java.util.Set;
  * The subscription options of one group member.
  *
  * @param topics the filter for each subscribed topic
- * @param ordered whether messages of one ordering group are delivered one at a time
+ * @param ordering which leased messages are delivered one at a time
  * @param lane the canary lane to consume
  * @param start the start position of a new group
  */
 public record MemberOptions(
-        String group, Mode mode, Map<String, Filter> topics, boolean ordered, Optional<String> lane, StartAt start) {
+        String group, Mode mode, Map<String, Filter> topics, Ordering ordering, Optional<String> lane, StartAt start) {
 
     public MemberOptions {
         topics = Map.copyOf(topics);

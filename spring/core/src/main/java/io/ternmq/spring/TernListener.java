@@ -110,12 +110,19 @@ public @interface TernListener {
     String concurrency() default "";
 
     /**
-     * Handles the messages of each ordering group, or else of each key, sequentially; see
-     * {@link io.ternmq.ConsumerBuilder#ordered}.
+     * Also keeps the order of messages without an ordering group, and so of each key; see
+     * {@link io.ternmq.ConsumerBuilder#ordered}. The order of each ordering group is kept without it.
      *
      * @return true to preserve the order
      */
     boolean ordered() default false;
+
+    /**
+     * Ignores ordering groups; see {@link io.ternmq.ConsumerBuilder#unordered}. It cannot be combined with {@link #ordered}.
+     *
+     * @return true to handle all messages in parallel
+     */
+    boolean unordered() default false;
 
     /**
      * Delivers every message to every process instead of load-balancing. Failed messages are logged and not retried.

@@ -124,7 +124,7 @@ public final class TernTemplate {
     }
 
     /**
-     * Sends a message with a key. Messages with the same key go to the same partition, in order. In an ordered listener,
+     * Sends a message with a key. Only an ordered listener keeps the order of such a key, and there
      * a failing one blocks the other keys of its partition; {@link #sendOrdered} avoids that.
      *
      * @param topic the destination
@@ -137,7 +137,7 @@ public final class TernTemplate {
     }
 
     /**
-     * Sends a message whose key is also its ordering key. An ordered listener handles different keys in parallel, and a
+     * Sends a message whose key is also its ordering key. A listener handles each key in order and different keys in parallel. A
      * failing message blocks only its own key.
      *
      * @param topic the destination

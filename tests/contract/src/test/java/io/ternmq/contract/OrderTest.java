@@ -1,5 +1,13 @@
 package io.ternmq.contract;
 
+import io.ternmq.BlockedKey;
+import io.ternmq.RetryLaterException;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentHashMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -43,7 +51,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * On every engine, an ordered consumer handles a key's messages in the order of their sends, and no message is
+ * On every engine, a consumer handles an ordering key's messages in the order of their sends, and no message is
  * acknowledged unless a handler finished it.
  */
 @Tag("slow")
@@ -77,6 +85,134 @@ class OrderTest {
         };
         return PatientSends.of(
                 queue.transactions("shop", prepared -> Decision.UNKNOWN).open());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void byDefaultAKeysMessagesAreHandledInOrderAlsoAfterFailures(Setup setup) {
+        try (TernMQ mq = open(setup)) {
+            // Sends that do not wait are stored as batches and deltas, which hide the keys behind other messages.
+            List<CompletableFuture<SendReceipt>> sends = new ArrayList<>();
+            for (int step = -10; step < 20; step++) {
+                for (int key = 0; key < KEYS; key++) {
+                    Message message = Message.to("steps").body(Integer.toString(step));
+                    sends.add(mq.sendAsync(step < 0 ? message : message.orderingGroup("k" + key)));
+                }
+            }
+            sends.forEach(CompletableFuture::join);
+            Map<String, List<Integer>> handled = new ConcurrentHashMap<>();
+            Set<String> failed = ConcurrentHashMap.newKeySet();
+
+            mq.consumer("steps")
+                    .on("steps", message -> {
+                        int step = Integer.parseInt(message.text());
+                        if (step % 10 == 1 && failed.add(message.id())) {
+                            throw new RetryLaterException(Duration.ofMillis(20));
+                        }
+                        handled.computeIfAbsent(message.orderingGroup().orElse(""), key -> new CopyOnWriteArrayList<>())
+                                .add(step);
+                    })
+                    .start();
+
+            await().atMost(PATIENCE)
+                    .until(() -> handled.values().stream().mapToInt(List::size).sum() >= sends.size());
+            assertThat(handled.remove("")).hasSize(10 * KEYS);
+            assertThat(handled.values()).containsOnly(IntStream.range(0, 20).boxed().toList());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMORY", "SERVER", "POSTGRESQL"})
+    void aFailingKeyBlocksOnlyItselfAndMessagesWithoutAKeyRunInParallel(Setup setup) throws InterruptedException {
+        try (TernMQ mq = open(setup)) {
+            mq.admin().putTopic("mixed", 1);
+            mq.send(Message.to("mixed").orderingGroup("stuck").body("fails"));
+            mq.send(Message.to("mixed").body("fails"));
+            mq.send(Message.to("mixed").orderingGroup("stuck").body("behind"));
+            IntStream.range(0, KEYS).forEach(i -> mq.send(Message.to("mixed").key("same").body("free")));
+            var together = new CountDownLatch(KEYS);
+            List<String> handled = new CopyOnWriteArrayList<>();
+
+            mq.consumer("mixed")
+                    .on("mixed", message -> {
+                        if (message.text().equals("fails")) {
+                            throw new RetryLaterException(Duration.ofHours(1));
+                        }
+                        handled.add(message.text());
+                        together.countDown();
+                        together.await(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                    })
+                    .start();
+
+            assertThat(together.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            await().atMost(PATIENCE).untilAsserted(() -> assertThat(mq.admin().blockedKeys("mixed", 10))
+                    .extracting(BlockedKey::orderingGroup)
+                    .containsExactly("stuck"));
+            assertThat(handled).containsOnly("free");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMORY", "SERVER", "POSTGRESQL"})
+    void aBatchHoldsSeveralKeysAndRepeatsWhatFollowsAFailure(Setup setup) {
+        try (TernMQ mq = open(setup)) {
+            mq.admin().putTopic("batched", 1);
+            mq.send(Stream.of("a1", "b1", "a2", "b2", "free")
+                    .map(text -> text.equals("free")
+                            ? Message.to("batched").body(text)
+                            : Message.to("batched").orderingGroup(text.substring(0, 1)).body(text))
+                    .toList());
+            List<List<String>> calls = new CopyOnWriteArrayList<>();
+
+            mq.consumer("batched")
+                    .onBatch("batched", Filter.all(), 10, messages -> {
+                        calls.add(messages.stream().map(ReceivedMessage::text).toList());
+                        if (calls.size() == 1) {
+                            throw new PartlyHandledException(Map.of(messages.get(0).id(), new IOException("invalid")));
+                        }
+                    })
+                    .retry(Retry.every(Duration.ofMillis(50)))
+                    .start();
+
+            await().atMost(PATIENCE).untilAsserted(() -> assertThat(calls.stream().flatMap(List::stream))
+                    .containsExactly("a1", "a2", "b1", "b2", "free", "a1", "a2"));
+            assertThat(calls.get(0)).hasSize(5);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMORY", "SERVER", "POSTGRESQL"})
+    void aReceiverHoldsOneMessageOfAKeyUnlessItOrItsGroupIsUnordered(Setup setup) {
+        try (TernMQ mq = open(setup)) {
+            mq.admin().putTopic("held", 1);
+            mq.admin().configureGroup("parallel", group -> group.attribute("unordered", "true"));
+            try (Receiver byKey = mq.receiver("held", "held").open();
+                    Receiver inLane = mq.receiver("held", "held").lane("blue").open();
+                    Receiver unordered = mq.receiver("unordered", "held").unordered().open();
+                    Receiver ofGroup = mq.receiver("parallel", "held").open()) {
+                for (String text : List.of("1", "2")) {
+                    mq.send(Message.to("held").orderingGroup("a").body(text));
+                    mq.send(Message.to("held").orderingGroup("b").lane("blue").body(text));
+                }
+
+                for (Receiver receiver : List.of(byKey, inLane)) {
+                    List<Lease> first = receiver.receive(10, PATIENCE, PATIENCE);
+                    assertThat(first).extracting(lease -> lease.message().text()).containsExactly("1");
+                    assertThat(receiver.receive(10, PATIENCE, Duration.ofMillis(200))).isEmpty();
+                    first.get(0).ack();
+                    assertThat(receiver.receive(10, PATIENCE, PATIENCE))
+                            .extracting(lease -> lease.message().text())
+                            .containsExactly("2");
+                }
+                for (Receiver receiver : List.of(unordered, ofGroup)) {
+                    List<Lease> all = new ArrayList<>();
+                    await().atMost(PATIENCE).untilAsserted(() -> {
+                        all.addAll(receiver.receive(10, PATIENCE.multipliedBy(2), Duration.ofSeconds(1)));
+                        assertThat(all).hasSize(4);
+                    });
+                }
+            }
+        }
     }
 
     @ParameterizedTest

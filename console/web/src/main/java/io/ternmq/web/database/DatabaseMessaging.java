@@ -138,7 +138,7 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
     private static HttpMembers.Key key(Take take, Group group) {
         TopicSubscription wanted = take.subscription();
         Filter filter = new Filter(wanted.isByTag() ? Filter.Kind.TAG : Filter.Kind.SQL, wanted.expression());
-        return new HttpMembers.Key(take.group(), wanted.topic(), filter, group.isOrdered(), group.id());
+        return new HttpMembers.Key(take.group(), wanted.topic(), filter, group.id());
     }
 
     private static CompletableFuture<List<LeasedMessage>> lease(

@@ -11,6 +11,7 @@ import io.ternmq.jdbc.consume.DetachedLeases;
 import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.Collections;
@@ -44,7 +45,7 @@ final class HttpMembers implements AutoCloseable {
     private final Map<Key, Membership> joined = new HashMap<>();
 
     /** @param groupId distinguishes the group from a deleted one of the same name */
-    record Key(String group, String topic, Filter filter, boolean ordered, int groupId) {}
+    record Key(String group, String topic, Filter filter, int groupId) {}
 
     /** Its mutable fields are guarded by the enclosing object. */
     private static final class Membership {
@@ -113,7 +114,7 @@ final class HttpMembers implements AutoCloseable {
                 key.group,
                 MemberOptions.Mode.LEASED,
                 Map.of(key.topic, key.filter),
-                key.ordered,
+                Ordering.KEYS,
                 Optional.empty(),
                 StartAt.EARLIEST);
         var unused = engine.join(options, () -> {}).whenComplete((member, failure) -> {

@@ -3,6 +3,7 @@ package io.ternmq.broker.receive;
 import io.ternmq.broker.traffic.ConsumeLimiter;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.message.HostAddress;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.shard.lease.AcquireLeases;
 import io.ternmq.shard.lease.LaneMember;
 import io.ternmq.shard.lease.LeasePoll;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param queueId a queue, or {@link #ANY_QUEUE}
  * @param subscription the filter; retried messages are delivered regardless of their tag
  * @param isExact whether to compare tags and not only their hashes, for clients that do not filter again
- * @param isOrdered whether messages with the same ordering key are delivered one after another
+ * @param ordering which messages are delivered one after another
  * @param withRetries whether to receive from the group's retry topic too
  * @param fromLatest whether a new group starts at the end of a queue; applies only if the queue's first message is
  *     deleted or not recent
@@ -33,7 +34,7 @@ public record LeaseRequest(
         int queueId,
         TopicSubscription subscription,
         boolean isExact,
-        boolean isOrdered,
+        Ordering ordering,
         boolean withRetries,
         boolean fromLatest,
         int countMax,
@@ -49,7 +50,7 @@ public record LeaseRequest(
     /** @param deadlineMs the long-poll deadline on the shard's monotonic clock; 0 to return immediately */
     LeasePoll.Request toWaitRequest(long deadlineMs, RequestFilter filter) {
         return new LeasePoll.Request(
-                group, topic, queueId, fromLatest, filter, isOrdered, withRetries, deadlineMs, lane);
+                group, topic, queueId, fromLatest, filter, ordering, withRetries, deadlineMs, lane);
     }
 
     /**

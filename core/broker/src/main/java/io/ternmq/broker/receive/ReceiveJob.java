@@ -14,6 +14,7 @@ import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.receive.DeliveryMode;
 import io.ternmq.protocol.receive.LeasedMessageSink;
 import io.ternmq.protocol.receive.LeasedMessages;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.receive.ReceiveCollector;
 import io.ternmq.protocol.receive.ReceiveOutcome;
 import io.ternmq.protocol.request.RejectedException;
@@ -69,6 +70,9 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
 
     /** The corrupt messages that the last read has skipped. */
     private int corruptCount;
+
+    /** The topic in which the last read has found an ordering key that the shard did not know of. */
+    private @Nullable String keyedTopic;
 
     /** The size of the messages that this request has had to give back for lack of memory. */
     private long refusedBytes;
@@ -273,6 +277,7 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
     private List<DeliveryPlan> read(AcquireLeases poll, LeasedMessageSink sink, ReadScratch scratch) {
         oldestMs = Long.MAX_VALUE;
         orphanCount = 0;
+        keyedTopic = null;
         corruptCount = 0;
         RequestFilter.Others others = groupFilter.others();
         RecordFilter forOthers = groupFilter.onlyFor(others);
@@ -284,8 +289,13 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
             DeliveryPlan deliveryPlan = DeliveryPlan.of(taken);
             var reader = new LeasedMessageReader(deliveryPlan, wanted, sink, 2 * request.bytesMax());
             reader.restrictTo(broker().authorizer().messageCheck(principal, taken.topic()));
-            reader.decline(forOthers, request.isOrdered());
+            reader.decline(forOthers);
+            reader.setOrdering(request.ordering());
             reader.read(shard().reader(), shard().queues().minOffset(taken.queueNo()), scratch);
+            if (reader.hasFoundKey()) {
+                keyedTopic = taken.topic();
+                break;
+            }
             oldestMs = Math.min(oldestMs, reader.oldestMs());
             orphanCount += reader.orphanCount();
             corruptCount += reader.corruptCount();
@@ -309,6 +319,14 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
             returned(poll).releaseAll(0);
             response.discard();
             end(ReceiveOutcome.Kind.NOTHING);
+            return;
+        }
+        if (keyedTopic != null) {
+            returned(poll).releaseForOrdering(keyedTopic);
+            response.discard();
+            if (isAwaited()) {
+                start();
+            }
             return;
         }
         shard().discards().add(DiscardReason.TOPIC_DELETED, orphanCount);
@@ -336,13 +354,16 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
             broker().traffic().recordDelivered(request.topic(), request.group(), count, response.bytes());
             broker().traffic().recordDeliveryLatency(oldestMs);
             response.onSuccess(
-                    new ReceiveOutcome(ReceiveOutcome.Kind.FOUND, poll.popTimeMs(), poll.remainingCount(), mode()));
+                    new ReceiveOutcome(ReceiveOutcome.Kind.FOUND, poll.popTimeMs(), poll.remainingCount(), mode(poll)));
         }
     }
 
-    private DeliveryMode mode() {
+    private DeliveryMode mode(AcquireLeases poll) {
+        boolean hasNoKeys =
+                request.ordering() == Ordering.KEYS && poll.leased().stream().noneMatch(LeasedMessages::isOrdered);
         GroupConfig group = shard().catalog().group(request.group());
-        return DeliveryMode.of(request.isOrdered(), group == null ? Map.of() : group.attributes());
+        return DeliveryMode.of(
+                hasNoKeys ? Ordering.NONE : request.ordering(), group == null ? Map.of() : group.attributes());
     }
 
     private void onNoMatch() {

@@ -15,6 +15,7 @@ import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.receive.LeaseStatus;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
@@ -108,7 +109,8 @@ class TracesTest {
 
     private LeaseHandle lease() {
         var handle = new CompletableFuture<LeaseHandle>();
-        var request = new LeasePoll.Request(GROUP, TOPIC, 0, false, tag -> true, false, false, 0, LaneMember.BASE);
+        var request =
+                new LeasePoll.Request(GROUP, TOPIC, 0, false, tag -> true, Ordering.NONE, false, 0, LaneMember.BASE);
         var options = new AcquireLeases.Options(1, 1 << 20, 30_000, null, null, null, 0);
         assertThat(shard.submit(new AcquireLeases(shard.leases(), request, options, new PollOutcome<>() {
                     @Override

@@ -127,6 +127,28 @@ public final class StoredBatch {
         return new BatchTrailer(bytes, count(record));
     }
 
+    /** Returns whether one of {@code count} messages, from the batch's message {@code first} on, may have an ordering key. */
+    public static boolean hasOrderingKey(MessageRecord record, int first, int count) {
+        BatchTrailer trailer = trailer(record);
+        for (int i = first; trailer != null && i < first + count; i++) {
+            if (trailer.isOrdered(i)) {
+                return true;
+            }
+        }
+        return (record.sysFlag() & SysFlag.ORDERED_BY_KEY) != 0 && hasKey(record, first + count);
+    }
+
+    private static boolean hasKey(MessageRecord record, int count) {
+        var cursor = new RecordCursor(BatchCompression.records(copyOfBatch(record), recordsBytes(record)));
+        for (int i = 0; i < count; i++) {
+            cursor.next(i);
+            if (cursor.keyLength >= 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Padding consists of zeros, and a trailer begins with its version. */
     private static int trailerBytes(MessageRecord record) {
         int length = record.bodyLength() - Integer.BYTES - batchBytes(record);

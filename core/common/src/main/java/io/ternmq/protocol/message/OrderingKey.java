@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.agrona.DirectBuffer;
 
-/** Finds the key within which ordered consumers keep a message's order. It is empty if the message has none. */
+/** Finds the key within which lease consumers keep a message's order. It is empty if the message has none. */
 public final class OrderingKey {
     private static final String OF_JOB = "job";
 

@@ -50,6 +50,10 @@ public record DeliveryKeys(
         return new DeliveryKeys(orderingHash, (hash * FNV_PRIME + orderingHash) << 1, (hash << 1) | 1, value, null);
     }
 
+    boolean hasOrderingKey() {
+        return orderingKey != Unfinished.hash(null);
+    }
+
     DeliveryKeys withFairKey(String key) {
         return new DeliveryKeys(orderingKey, chainKey, backlogKey, key, earlier);
     }

@@ -1,6 +1,7 @@
 package io.ternmq.protocol.window;
 
 import io.ternmq.admin.common.FairPolicy;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.window.HeaderChange.Urgency;
 import io.ternmq.protocol.window.WindowEntry.Status;
 import java.util.ArrayDeque;
@@ -38,7 +39,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
     private final ParkedKeys parked = new ParkedKeys();
     private final IntSupplier freeCount;
     private final LongSupplier nextOffset;
-    private boolean isOrdered;
+    private Ordering ordering = Ordering.NONE;
     private @Nullable FairKeys fairKeys;
 
     /** Null until the group is fair, or has parked fair keys. */
@@ -78,26 +79,32 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
     }
 
     public boolean isOrdered() {
-        return isOrdered;
+        return ordering != Ordering.NONE;
+    }
+
+    public Ordering ordering() {
+        return ordering;
     }
 
     /** Returns whether the rules have changed. If so, the caller must remove all messages, and add them again. */
-    public boolean setRules(boolean ordered, @Nullable FairKeys newFairKeys) {
+    public boolean setRules(Ordering wanted, @Nullable FairKeys newFairKeys) {
         String header = parked.header();
         followHeader(newFairKeys);
         // Parked ordering keys need their chains. The first call finds those that a restart has restored.
         boolean isFirst = readAhead == null && !parked.isEmpty();
-        boolean newIsOrdered = ordered
-                || ((isOrdered || isFirst) && parked.firstOffset(key -> !parked.isBacklogKey(key)) != ParkedKeys.NONE);
-        boolean isChanged = newIsOrdered != isOrdered || newFairKeys != fairKeys || !header.equals(parked.header());
-        isOrdered = newIsOrdered;
+        boolean needsChains = wanted == Ordering.NONE
+                && (isOrdered() || isFirst)
+                && parked.firstOffset(key -> !parked.isBacklogKey(key)) != ParkedKeys.NONE;
+        Ordering newOrdering = needsChains ? Ordering.stronger(ordering, Ordering.KEYS) : wanted;
+        boolean isChanged = newOrdering != ordering || newFairKeys != fairKeys || !header.equals(parked.header());
+        ordering = newOrdering;
         fairKeys = newFairKeys;
         if (readAhead == null && readsHeaders()) {
             readAhead = new FairReadAhead(parked);
             isChanged = true;
         }
         if (readAhead != null) {
-            readAhead.setOrdered(isOrdered);
+            readAhead.setOrdered(isOrdered());
         }
         return isChanged;
     }
@@ -192,7 +199,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
     }
 
     private boolean parkIfLongChain(DeliveryKeys keys, long offset) {
-        return isOrdered
+        return isOrdered()
                 && isFair()
                 && chain(keys.chainKey()).size() >= FAIR_CHAIN_MAX
                 && parked.parkFrom(keys.chainKey(), offset);
@@ -216,10 +223,16 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         message.fairKey = fairKeys == null ? null : fairKeys.onAdded(keys.fairKey());
         message.backlog =
                 readAhead == null || !readsHeaders() ? null : readAhead.onAdded(keys.backlogKey(), message.fairKey);
-        if (isOrdered) {
+        if (isChained(keys)) {
             message.chain = chains.computeIfAbsent(message.chainKey, key -> new ArrayDeque<>(2));
             message.chain.addLast(message);
         }
+    }
+
+    /** Messages without a key that were parked under {@link Ordering#ALL} keep their chain, which bounds the refills. */
+    private boolean isChained(DeliveryKeys keys) {
+        return ordering == Ordering.ALL
+                || (ordering == Ordering.KEYS && (keys.hasOrderingKey() || parked.count(keys.chainKey()) > 0));
     }
 
     public void update(M message, Status status) {

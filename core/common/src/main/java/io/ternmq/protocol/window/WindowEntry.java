@@ -66,6 +66,11 @@ public abstract class WindowEntry<M extends WindowEntry<M>> {
         return status;
     }
 
+    /** Returns whether the message keeps its order with the others of its ordering key. */
+    public final boolean isChained() {
+        return chain != null;
+    }
+
     /** Returns whether no earlier message of its ordering key is in the window. */
     public final boolean isFirstOfKey() {
         return chain == null || chain.peekFirst() == this;

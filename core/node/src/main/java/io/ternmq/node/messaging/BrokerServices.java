@@ -76,6 +76,6 @@ final class BrokerServices {
         // authorize first, because the group lookup below may auto-create the group
         client.principal().requireReceive(receive.topic(), receive.group());
         boolean pullsRetries = receive.profile().mayPullRetries() && assignments.readsRetries(receive.group());
-        return receive.toRequest(rules.group(client::owner, receive.group()).ordered(), !pullsRetries);
+        return receive.toRequest(rules.group(client::owner, receive.group()), !pullsRetries);
     }
 }

@@ -9,7 +9,7 @@ public enum Profile {
     // per lease request; maximum count and bytes per read by offset; maximum wait in ms.
     REMOTING(Order.REQUEST, Tags.HASH, Start.REQUEST, 256, 256 << 10, 4_096, 512 << 10, 60_000),
     GRPC(Order.GROUP, Tags.EXACT, Start.LATEST, 256, 256 << 10, 256, 256 << 10, 60_000),
-    HTTP(Order.GROUP, Tags.EXACT, Start.EARLIEST, 32, 4 << 20, 0, 0, 60_000),
+    HTTP(Order.GROUP_OR_KEYS, Tags.EXACT, Start.EARLIEST, 32, 4 << 20, 0, 0, 60_000),
     MQTT(Order.GROUP, Tags.EXACT, Start.EARLIEST, 32, 1 << 20, 4_096, 512 << 10, 60_000),
     KAFKA(Order.GROUP, Tags.EXACT, Start.EARLIEST, 4_096, 1 << 20, 16_384, 4 << 20, 60_000),
     EMBEDDED(
@@ -31,7 +31,9 @@ public enum Profile {
     /** Selects whether the request or the group's settings decide on ordered delivery. */
     enum Order {
         REQUEST,
-        GROUP
+        GROUP,
+        /** Ordering keys are honoured even if the group is not ordered. */
+        GROUP_OR_KEYS
     }
 
     /** RocketMQ's remoting clients compare tags themselves, so the server compares only their hashes. */

@@ -2,6 +2,8 @@ package io.ternmq.node.messaging;
 
 import io.ternmq.broker.receive.LeaseRequest;
 import io.ternmq.protocol.member.TopicSubscription;
+import io.ternmq.protocol.receive.Ordering;
+import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.lease.LaneMember;
 import io.ternmq.shard.lease.Renewal;
 import java.util.function.BooleanSupplier;
@@ -45,7 +47,7 @@ public final class Receive {
     // options of a receive from one local shard
     private int queueId = ANY_QUEUE;
     private int bytesMax;
-    private boolean ordered;
+    private Ordering ordering = Ordering.NONE;
     private int perKeyMax;
     private boolean fromLatest;
     private LaneMember lane = LaneMember.BASE;
@@ -104,8 +106,8 @@ public final class Receive {
     }
 
     /** Requests ordered delivery. Has no effect if the profile takes ordering from the group's settings. */
-    public Receive ordered(boolean requested) {
-        ordered = requested;
+    public Receive ordering(Ordering requested) {
+        ordering = requested;
         return this;
     }
 
@@ -188,7 +190,7 @@ public final class Receive {
     }
 
     public boolean isOrdered() {
-        return ordered;
+        return ordering == Ordering.ALL;
     }
 
     Profile profile() {
@@ -212,14 +214,19 @@ public final class Receive {
                 member);
     }
 
-    LeaseRequest toRequest(boolean isGroupOrdered, boolean withRetries) {
+    LeaseRequest toRequest(GroupConfig config, boolean withRetries) {
+        Ordering wanted = switch (profile.order) {
+            case REQUEST -> ordering;
+            case GROUP -> config.ordered() ? Ordering.ALL : Ordering.NONE;
+            case GROUP_OR_KEYS -> config.ordered() ? Ordering.ALL : Ordering.KEYS;
+        };
         return new LeaseRequest(
                 group,
                 topic(),
                 queueId,
                 subscription,
                 profile.tags == Profile.Tags.EXACT,
-                profile.order == Profile.Order.GROUP ? isGroupOrdered : ordered,
+                wanted.inGroup(config.attributes()),
                 withRetries,
                 profile.start == Profile.Start.REQUEST ? fromLatest : profile.start == Profile.Start.LATEST,
                 count,

@@ -1,5 +1,8 @@
 package io.ternmq.node.messaging;
 
+import java.util.Map;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.protocol.receive.Ordering;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.broker.receive.LeaseRequest;
@@ -29,11 +32,11 @@ final class ProfileTest {
     })
     void profileSuppliesValuesThatTheClientOmitted(
             Profile profile, boolean ordered, boolean exactTags, boolean fromLatest, int count) {
-        LeaseRequest request = receive(profile).count(1_000).toRequest(true, true);
+        LeaseRequest request = receive(profile).count(1_000).toRequest(new GroupConfig("billing", true, true, true, 1, 16, true, Map.of(), GroupConfig.of("billing").retryPolicy()), true);
 
         assertThat(request)
                 .extracting(
-                        LeaseRequest::isOrdered,
+                        each -> each.ordering() == Ordering.ALL,
                         LeaseRequest::isExact,
                         LeaseRequest::fromLatest,
                         LeaseRequest::countMax)

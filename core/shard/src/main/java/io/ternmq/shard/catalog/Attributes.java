@@ -10,6 +10,7 @@ import io.ternmq.protocol.attribute.ShareGroupAttributes;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.List;
@@ -27,6 +28,7 @@ public final class Attributes {
             GroupRates.CLIENT_MESSAGES,
             GroupRates.CLIENT_BYTES,
             Priority.FACTOR,
+            Ordering.UNORDERED,
             ShareGroupAttributes.START,
             ShareGroupAttributes.LEASE_MS,
             ShareGroupAttributes.ISOLATION);
@@ -147,6 +149,9 @@ public final class Attributes {
     private static @Nullable String groupProblem(String name, String value) {
         if (name.equals(Priority.FACTOR)) {
             return Priority.problem(value);
+        }
+        if (name.equals(Ordering.UNORDERED)) {
+            return Ordering.problem(value);
         }
         if (ShareGroupAttributes.ALL.contains(name)) {
             return ShareGroupAttributes.problem(name, value);

@@ -23,7 +23,7 @@ public final class AcquireLeases extends LeasePoll {
      *     unsettled messages; or null
      * @param holder the consumer's address, for operators; or null
      * @param perKeyMax for an ordered request: if positive, it gets several ordering keys, with up to this many messages
-     *     each; if 0, it gets one key
+     *     each; if 0, it gets one key, or with {@code Ordering.KEYS} one message of each key
      */
     public record Options(
             int countMax,

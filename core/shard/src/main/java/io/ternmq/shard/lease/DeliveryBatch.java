@@ -2,6 +2,7 @@ package io.ternmq.shard.lease;
 
 import io.ternmq.protocol.batch.BatchSlice;
 import io.ternmq.protocol.receive.LeasedMessages;
+import io.ternmq.protocol.receive.Ordering;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -17,6 +18,7 @@ final class DeliveryBatch {
 
     private final int countMax;
     private final int bytesMax;
+    private final Ordering ordering;
     private final int perKeyMax;
     private final boolean allowsRanges;
     private final Map<QueueLeases, OfQueue> byQueue = new LinkedHashMap<>();
@@ -54,7 +56,13 @@ final class DeliveryBatch {
                 index = range.copyOffsets(offsets, index);
             }
             return new LeasedMessages(
-                    queue.topic().name(), queue.queueId(), queue.queueNo(), offsets, attempts, expired);
+                    queue.topic().name(),
+                    queue.queueId(),
+                    queue.queueNo(),
+                    offsets,
+                    attempts,
+                    expired,
+                    queue.window().isOrdered());
         }
     }
 
@@ -63,7 +71,8 @@ final class DeliveryBatch {
         AcquireLeases.Options options = request.options();
         this.countMax = options.countMax();
         this.bytesMax = options.bytesMax();
-        this.perKeyMax = options.perKeyMax();
+        this.ordering = request.request().ordering();
+        this.perKeyMax = ordering == Ordering.KEYS ? Math.max(1, options.perKeyMax()) : options.perKeyMax();
         this.popTimeMs = popTimeMinMs;
         this.allowsRanges = options.renewal() == null
                 && options.attemptId() == null
@@ -97,6 +106,16 @@ final class DeliveryBatch {
     /** Returns whether an ordered request can take the messages of another key. */
     boolean acceptsKey() {
         return perKeyMax == 0 ? isEmpty() : !isFull() && !isOutOfBytes;
+    }
+
+    /** An ordered delivery never mixes retries with other messages, which may have the same keys. */
+    boolean acceptsOtherTopic() {
+        return switch (ordering) {
+            case NONE -> true;
+            case KEYS ->
+                byQueue.keySet().stream().noneMatch(queue -> queue.window().isOrdered());
+            case ALL -> isEmpty();
+        };
     }
 
     /** Returns how many messages of the next ordering key may be added. */

@@ -3,6 +3,7 @@ package io.ternmq.shard.lease;
 import io.ternmq.admin.common.FairPolicy;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.Limits;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.window.FairKeys;
 import io.ternmq.protocol.window.KeyLag;
 import io.ternmq.protocol.window.ParkedKey;
@@ -125,7 +126,7 @@ final class FairGroups {
         } else if (known != null || policy != null) {
             groups.compute(
                     group, (name, old) -> policy == null ? null : new FairGroup(name, attributes, policy, nowMs));
-            queues(group).forEach(queue -> queue.applyRules(false, routing));
+            queues(group).forEach(queue -> queue.applyRules(Ordering.NONE, routing));
         }
     }
 

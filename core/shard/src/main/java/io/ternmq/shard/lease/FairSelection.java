@@ -1,5 +1,6 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.protocol.receive.Ordering;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -8,9 +9,9 @@ final class FairSelection {
 
     private FairSelection() {}
 
-    static void choose(DeliveryBatch batch, Search search, List<QueueLeases> queues, boolean isOrdered) {
+    static void choose(DeliveryBatch batch, Search search, List<QueueLeases> queues, Ordering ordering) {
         for (QueueLeases queue : queues) {
-            queue.applyRules(isOrdered, search.routing());
+            queue.applyRules(ordering == Ordering.ALL ? ordering : Ordering.NONE, search.routing());
             if (!queue.selection().readAhead(search)) {
                 batch.markIncomplete();
             }
@@ -18,13 +19,13 @@ final class FairSelection {
         List<QueueLeases> active = queues.stream()
                 .filter(queue -> queue.selection().next(search) != null)
                 .toList();
-        while (isOrdered ? batch.acceptsKey() : !batch.isFull()) {
+        while (ordering != Ordering.NONE ? batch.acceptsKey() : !batch.isFull()) {
             MessageLease next = next(active, search);
             if (next == null) {
                 break;
             }
             QueueSelection selection = next.queue().selection();
-            if (isOrdered) {
+            if (ordering != Ordering.NONE && next.isChained()) {
                 selection.chooseKey(next, batch, search);
             } else if (!selection.chooseIfPresent(next, batch, search)) {
                 break;

@@ -1,5 +1,6 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.receive.ReceiveOutcome;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.command.Command;
@@ -23,7 +24,7 @@ public abstract class LeasePoll extends Command implements Deadlines.Timed {
      * @param fromLatest whether a group without an offset starts at the last message instead of the first; applies
      *     only if the queue's first message was deleted or is not recent
      * @param tagFilter tests tag hashes; filtered-out messages count as acknowledged for the group
-     * @param ordered whether messages with the same ordering key are delivered in order, one batch at a time
+     * @param ordering which messages are delivered in order, one batch at a time
      * @param withRetries whether to also receive from the group's retry topic, regardless of the original topic
      * @param deadlineMs the long-poll deadline in epoch milliseconds; 0 not to wait
      * @param member the consumer's canary lane, or {@link LaneMember#BASE} for a regular consumer
@@ -34,7 +35,7 @@ public abstract class LeasePoll extends Command implements Deadlines.Timed {
             int queueId,
             boolean fromLatest,
             LeaseFilter tagFilter,
-            boolean ordered,
+            Ordering ordering,
             boolean withRetries,
             long deadlineMs,
             LaneMember member) {}

@@ -16,6 +16,7 @@ import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.receive.LeaseExpiry;
 import io.ternmq.protocol.receive.LeasedMessageSink;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.shard.command.DeletedTopics;
 import io.ternmq.shard.retry.EarlierAttempts;
 import java.nio.ByteBuffer;
@@ -51,7 +52,11 @@ public final class LeasedMessageReader implements RecordSink {
     private @Nullable Predicate<MessageRecord> permitted;
     private final Set<String> declinedKeys = new HashSet<>();
     private @Nullable RecordFilter forOthers;
-    private boolean isOrdered;
+    private Ordering ordering = Ordering.NONE;
+    /** Null unless the messages must not have ordering keys. */
+    private @Nullable KeyDetector keys;
+
+    private boolean hasFoundKey;
     private int next;
     private int runEnd;
     private long runOffset;
@@ -97,15 +102,28 @@ public final class LeasedMessageReader implements RecordSink {
     }
 
     /** Declines the matching messages. In an ordered delivery, the later messages of their keys are not sent either. */
-    public void decline(@Nullable RecordFilter newForOthers, boolean newIsOrdered) {
+    public void decline(@Nullable RecordFilter newForOthers) {
         forOthers = newForOthers;
-        isOrdered = newIsOrdered;
+    }
+
+    /** Sets the consumer's ordering. Call before {@link #read}. */
+    public void setOrdering(Ordering newOrdering) {
+        ordering = newOrdering;
+        keys = ordering == Ordering.KEYS && !deliveryPlan.leased().isOrdered() ? new KeyDetector() : null;
+    }
+
+    /**
+     * Returns whether the read has stopped at an ordering key that the selection did not know of. The caller must then
+     * send nothing, and call {@link UnsentLeases#releaseForOrdering}.
+     */
+    public boolean hasFoundKey() {
+        return hasFoundKey;
     }
 
     /** @param minOffset the queue's first retained offset */
     public void read(LogReader log, long minOffset, ReadScratch scratch) {
         skipBefore(minOffset, offsets.length);
-        while (next < offsets.length) {
+        while (next < offsets.length && !hasFoundKey) {
             runEnd = endOfRun();
             readRun(log, scratch);
         }
@@ -149,7 +167,11 @@ public final class LeasedMessageReader implements RecordSink {
 
     @Override
     public boolean tryCopy(DeltaRecord delta, long basePosition, int length, long offset) {
-        if (!mayCopy || next == runEnd || offsets[next] != offset || attempts() != 1) {
+        if (!mayCopy
+                || next == runEnd
+                || offsets[next] != offset
+                || attempts() != 1
+                || (keys != null && keys.mayHaveKey(delta, basePosition))) {
             return false;
         }
         boolean isCopied = sink.tryCopy(delta, basePosition, entry(0, length, 0));
@@ -188,6 +210,11 @@ public final class LeasedMessageReader implements RecordSink {
             if (deliveryPlan.leased().attempts()[i] != 1) {
                 return 0; // only a single record can carry its attempts
             }
+        }
+        if (keys != null
+                && count > 0
+                && StoredBatch.hasOrderingKey(batch, (int) (offset - batch.queueOffset()), count)) {
+            return 0; // read them singly
         }
         if (count == 0 || !sink.tryCopyBatch(batch, entry(0, StoredBatch.meanMessageBytes(batch), 0), count)) {
             return 0;
@@ -257,8 +284,12 @@ public final class LeasedMessageReader implements RecordSink {
         }
     }
 
-    /** Returns false if the response is full. */
+    /** Returns false if the read must stop. */
     private boolean deliver(MessageRecord message, int index, int length) {
+        if (keys != null && keys.hasKey(message)) {
+            hasFoundKey = true;
+            return false;
+        }
         int reconsumeTimes = EarlierAttempts.of(message) + attempts() - 1;
         if (readsRetries && wanted.deleted().contains(message)) {
             orphanCount++;
@@ -318,13 +349,13 @@ public final class LeasedMessageReader implements RecordSink {
     }
 
     private boolean leavesToOthers(MessageRecord message, boolean isForOthers) {
-        String key = isOrdered ? OrderingKey.of(message) : "";
+        String key = ordering == Ordering.NONE ? "" : OrderingKey.of(message);
         if (isForOthers) {
             declinedKeys.add(key);
             deliveryPlan.declined().addLong(offsets[next]);
             return true;
         }
-        if (isOrdered && declinedKeys.contains(key)) {
+        if (ordering.covers(key) && declinedKeys.contains(key)) {
             deliveryPlan.overflow().addLong(offsets[next]);
             return true;
         }

@@ -11,6 +11,7 @@ import io.ternmq.protocol.partition.Unfinished;
 import io.ternmq.protocol.receive.ChangedLease;
 import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.receive.LeaseStatus;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.receive.QueueRef;
 import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.request.ErrorCode;
@@ -213,6 +214,20 @@ public final class Leases {
                 outcome,
                 d -> settle(
                         handle, d, (queue, messageLease) -> queue.revertDelivery(messageLease, d.nowMs() + delayMs)));
+    }
+
+    /** Releases messages that never reached the consumer, because one has an ordering key, and orders the topic's queues. */
+    Command orderByKey(String group, String topic, List<LeaseHandle> handles) {
+        return StateCommand.write(Outcome.ignored(), d -> {
+            for (LeaseHandle handle : handles) {
+                LeaseStatus unused = settle(handle, d, QueueLeases::revertAndRefund);
+            }
+            TopicLeases found = topics.get(group, topic);
+            if (found != null) {
+                found.queues().forEach(queue -> queue.applyRules(Ordering.KEYS, routing));
+            }
+            return true;
+        });
     }
 
     /**

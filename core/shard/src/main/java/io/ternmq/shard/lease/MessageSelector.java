@@ -6,6 +6,7 @@ import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.receive.LeasedMessages;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
@@ -74,7 +75,7 @@ final class MessageSelector {
         Attempt attempt = attempt(command, topic);
         List<MessageLease> released =
                 attempt == null ? List.of() : receiveAttemptCache.release(attempt, decision.nowMs());
-        if (command.request().ordered() && !released.isEmpty()) {
+        if (command.request().ordering() == Ordering.ALL && !released.isEmpty()) {
             fairGroups.refresh(topic.group(), decision.nowMs());
             released.get(0)
                     .queue()
@@ -85,8 +86,7 @@ final class MessageSelector {
         if (requestCounter == 0) {
             chooseRetries(batch, command, decision);
         }
-        // An ordered delivery never mixes retries with other messages, which may have the same keys.
-        if (!command.request().ordered() || batch.isEmpty() || !released.isEmpty()) {
+        if (batch.acceptsOtherTopic() || !released.isEmpty()) {
             choose(batch, command.request(), topic, decision);
             topic.resumeAt(batch.takePassedOver());
         }
@@ -147,19 +147,14 @@ final class MessageSelector {
     }
 
     private void chooseRetries(DeliveryBatch batch, AcquireLeases command, Decision decision) {
-        if (command.request().ordered() ? !batch.isEmpty() : batch.isFull()) {
+        if (batch.isFull() || !batch.acceptsOtherTopic()) {
             return;
         }
         TopicLeases retries = retries(command.request(), decision);
         if (retries != null) {
             Search search = search(command.request(), tagHash -> true, decision);
             List<QueueLeases> queues = queues(retries, anyOf(retries, command.request()), decision);
-            // For an ordered consumer, the retry topic holds dead letters that an operator has retried.
-            if (command.request().ordered()) {
-                chooseOrdered(batch, search, queues);
-            } else {
-                choose(batch, search, retries, queues);
-            }
+            choose(batch, search, retries, queues, command.request().ordering());
             retries.resumeAt(batch.takePassedOver());
         }
     }
@@ -177,7 +172,12 @@ final class MessageSelector {
 
     /** Returns the search in the requested topic. Call after {@link #queues}, which gives a new group its offsets. */
     private Search search(LeasePoll.Request request, IntPredicate tagFilter, TopicLeases topic, Decision decision) {
-        OrderBarrier barrier = request.ordered() ? barriers.closed(topic, decision) : null;
+        boolean isOrdered = request.ordering() == Ordering.ALL
+                || (request.ordering() == Ordering.KEYS
+                        && topic.hasFences()
+                        && topic.queues().stream()
+                                .anyMatch(queue -> queue.window().isOrdered()));
+        OrderBarrier barrier = isOrdered ? barriers.closed(topic, decision) : null;
         return new Search(
                 request.topic(),
                 request.member().lane(),
@@ -204,25 +204,25 @@ final class MessageSelector {
                 LeasePoll.ANY_QUEUE,
                 false,
                 tagHash -> true,
-                false,
+                request.ordering(),
                 false,
                 0,
                 request.member());
     }
 
     private void choose(DeliveryBatch batch, LeasePoll.Request request, TopicLeases topic, Decision decision) {
-        if (request.ordered()) {
-            List<QueueLeases> queues = queues(topic, request, decision);
-            chooseOrdered(batch, search(request, request.tagFilter(), topic, decision), queues);
-            return;
-        }
-        Search search = search(request, request.tagFilter(), decision);
-        if (topic.isPrioritized() && topic.isPriorityTurn(priorityFactor(topic, decision))) {
-            queues(topic, 0, request, decision).stream()
+        Ordering ordering = request.ordering();
+        boolean byPriority = ordering != Ordering.ALL
+                && topic.isPrioritized()
+                && topic.isPriorityTurn(priorityFactor(topic, decision));
+        List<QueueLeases> queues = byPriority ? queues(topic, 0, request, decision) : queues(topic, request, decision);
+        Search search = search(request, request.tagFilter(), topic, decision);
+        if (byPriority) {
+            queues.stream()
                     .sorted(Comparator.comparingInt(QueueLeases::queueId).reversed())
-                    .forEach(queue -> choose(batch, search, topic, List.of(queue)));
+                    .forEach(queue -> choose(batch, search, topic, List.of(queue), ordering));
         } else {
-            choose(batch, search, topic, queues(topic, request, decision));
+            choose(batch, search, topic, queues, ordering);
         }
     }
 
@@ -231,38 +231,51 @@ final class MessageSelector {
         return group == null ? Priority.FACTOR_MAX : Priority.factor(group.attributes());
     }
 
-    private static void choose(DeliveryBatch batch, Search search, TopicLeases topic, List<QueueLeases> queues) {
+    private static void choose(
+            DeliveryBatch batch, Search search, TopicLeases topic, List<QueueLeases> queues, Ordering ordering) {
         if (topic.fairKeys() != null) {
-            FairSelection.choose(batch, search, queues, false);
+            FairSelection.choose(batch, search, queues, ordering);
+            return;
+        }
+        if (ordering == Ordering.ALL) {
+            chooseOrdered(batch, search, queues);
             return;
         }
         for (QueueLeases queue : queues) {
             batch.visit(queue, queues, !batch.isFull());
-            queue.selection().chooseReady(batch, search);
+            if (!isByKey(queue, ordering)) {
+                queue.selection().chooseReady(batch, search);
+            }
         }
         boolean byLane = topic.usesLanes();
         for (QueueLeases queue : queues) {
             batch.visit(queue, queues, !batch.isFull());
-            boolean hasSeenAll = (byLane || queue.window().readsHeaders())
-                    ? queue.selection().chooseByLane(batch, search)
-                    : queue.selection().chooseNew(batch, search);
+            boolean hasSeenAll;
+            if (isByKey(queue, ordering)) {
+                hasSeenAll = !batch.acceptsKey() || queue.selection().chooseOrdered(batch, search);
+            } else if (byLane || queue.window().readsHeaders()) {
+                hasSeenAll = queue.selection().chooseByLane(batch, search);
+            } else {
+                hasSeenAll = queue.selection().chooseNew(batch, search);
+            }
             if (!hasSeenAll) {
                 batch.markIncomplete();
             }
         }
     }
 
+    private static boolean isByKey(QueueLeases queue, Ordering ordering) {
+        return ordering == Ordering.KEYS && queue.window().isOrdered();
+    }
+
     /** Selects one ordering key, so that a failure blocks no other, unless the consumer separates the keys itself. */
     private static void chooseOrdered(DeliveryBatch batch, Search search, List<QueueLeases> queues) {
-        if (!queues.isEmpty() && queues.get(0).window().isFair()) {
-            FairSelection.choose(batch, search, queues, true);
-            return;
-        }
         for (QueueLeases queue : queues) {
             batch.visit(queue, queues, batch.acceptsKey());
             if (!batch.acceptsKey()) {
                 return;
             }
+            queue.applyRules(Ordering.ALL, search.routing());
             if (!queue.selection().chooseOrdered(batch, search)) {
                 batch.markIncomplete();
             }
@@ -294,8 +307,7 @@ final class MessageSelector {
             int queueId = (first + i) % topic.queueCount();
             QueueLeases queue = topics.queue(topicLeases, topic, queueId, request.fromLatest(), decision);
             if (queue != null) {
-                // A fair group reads ahead even for a request that only asks whether there are messages.
-                queue.applyRules(request.ordered() && topicLeases.fairKeys() != null, sources.routing());
+                queue.applyRulesFor(request.ordering(), sources.routing(), decision.nowMs());
                 queues.add(queue);
                 if (request.member().isBase()) {
                     queue.onRequest(decision.nowMs());

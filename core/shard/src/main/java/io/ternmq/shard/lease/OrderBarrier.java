@@ -104,7 +104,7 @@ final class OrderBarrier {
     }
 
     boolean holds(MessageLease lease) {
-        return lease.hasKey(key -> gate.holds(lease.queue().queueId(), lease.offset(), key));
+        return lease.isChained() && lease.hasKey(key -> gate.holds(lease.queue().queueId(), lease.offset(), key));
     }
 
     /** Blocks the first message of a key until the gate changes. */

@@ -4,6 +4,7 @@ import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.receive.LeaseExpiry;
 import io.ternmq.protocol.receive.LeaseHandle;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.window.DeliveryKeys;
 import io.ternmq.protocol.window.DeliveryWindow;
 import io.ternmq.protocol.window.ParkedKey;
@@ -36,6 +37,9 @@ final class QueueLeases implements LeasedQueue {
 
     private static final int FAILURES_MAX = 16;
 
+    /** Longer than a long poll, so that the rules of a group with both kinds of consumers do not change with each request. */
+    private static final long ORDER_ALL_MS = 30_000;
+
     private final TopicLeases topic;
     private final int queueId;
     private final int queueNo;
@@ -61,6 +65,7 @@ final class QueueLeases implements LeasedQueue {
     private long committedUnacknowledged;
     private long lastRequestMs;
     private long lastDeliveryMs;
+    private long lastOrderAllMs;
     private boolean changed;
 
     /** @param floorOffset the committed offset */
@@ -406,6 +411,14 @@ final class QueueLeases implements LeasedQueue {
         markDirty();
     }
 
+    /** Like {@link #revertAndRelease}, and does not count the delivery against its fair key's rate either. */
+    void revertAndRefund(MessageLease messageLease) {
+        if (messageLease.state() == MessageLease.State.HELD) {
+            window.refund(messageLease);
+            revertAndRelease(messageLease);
+        }
+    }
+
     /** Releases a message selected for a request that then failed. */
     void release(MessageLease messageLease) {
         if (messageLease.state() == MessageLease.State.HELD) {
@@ -445,7 +458,7 @@ final class QueueLeases implements LeasedQueue {
      */
     void retryLater(MessageLease messageLease, long delayMs) {
         messageLease.onNacked();
-        boolean staysInQueue = window.isOrdered() || keepsPriority() || messageLease.isRestored();
+        boolean staysInQueue = messageLease.isChained() || keepsPriority() || messageLease.isRestored();
         if ((delayMs >= FailedMessages.LONG_DELAY_MS && !staysInQueue)
                 || (window.isCrowdedByRetries() && !messageLease.isRestored())) {
             topic.failed(messageLease);
@@ -522,10 +535,28 @@ final class QueueLeases implements LeasedQueue {
         return window;
     }
 
-    /** Brings the window's rules up to date. It stays ordered after the first ordered request. */
-    void applyRules(boolean ordered, RoutingReader reader) {
+    /** Brings the window's rules up to date for a request. Only a message with a key turns on {@link Ordering#KEYS}. */
+    void applyRulesFor(Ordering requested, RoutingReader reader, long nowMs) {
+        lastOrderAllMs = requested == Ordering.ALL ? nowMs : lastOrderAllMs;
+        boolean endsOrderAll = requested == Ordering.KEYS
+                && window.ordering() == Ordering.ALL
+                && (open.size() == 0 || nowMs - lastOrderAllMs > ORDER_ALL_MS);
+        if (endsOrderAll) {
+            setRules(Ordering.KEYS, reader);
+        } else {
+            // A fair group reads ahead even for a request that only asks whether there are messages.
+            applyRules(requested == Ordering.ALL && topic.fairKeys() != null ? requested : Ordering.NONE, reader);
+        }
+    }
+
+    /** Brings the window's rules up to date, with at least this ordering. */
+    void applyRules(Ordering least, RoutingReader reader) {
+        setRules(Ordering.stronger(least, window.ordering()), reader);
+    }
+
+    private void setRules(Ordering ordering, RoutingReader reader) {
         boolean replacesParked = window.awaitsRules();
-        if (!window.setRules(ordered || window.isOrdered(), topic.fairKeys())) {
+        if (!window.setRules(ordering, topic.fairKeys())) {
             return;
         }
         if (replacesParked) {
@@ -556,6 +587,11 @@ final class QueueLeases implements LeasedQueue {
             }
         }
         parked.all().forEach(key -> parked.put(key.within(0, nextOffset)));
+        for (MessageLease lease : all) {
+            if (lease.state() == MessageLease.State.ACKNOWLEDGED && lease.isFirstOfKey()) {
+                close(lease); // it no longer waits for an earlier message
+            }
+        }
     }
 
     /** Returns how many of the sorted leases from the index on can be read at once. */
@@ -579,7 +615,7 @@ final class QueueLeases implements LeasedQueue {
     }
 
     void noteFailure(MessageLease lease, String failure) {
-        if (window.isOrdered() && !failure.isBlank()) {
+        if (lease.isChained() && !failure.isBlank()) {
             failures.remove(lease.offset());
             failures.put(lease.offset(), SendBackCopier.Options.oneLine(failure));
             if (failures.size() > FAILURES_MAX) {

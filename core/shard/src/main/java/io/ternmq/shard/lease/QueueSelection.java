@@ -160,7 +160,7 @@ final class QueueSelection {
      * @return false if the search stopped early, so more may be available
      */
     boolean chooseOrdered(DeliveryBatch batch, Search search) {
-        queue.applyRules(true, search.routing());
+
         boolean isRefilled = parking.refill(search);
         boolean isRead = !usesLanes() || audiences.readAll(search.routing());
         List<TopicLeases> sharingKeys = queue.topic().sharingKeys();
@@ -177,7 +177,10 @@ final class QueueSelection {
                 admissions += admitted;
                 continue;
             }
-            if (first.attempts() > 0 && window.chainOf(first).size() < RoutingReader.COUNT_MAX && batch.isEmpty()) {
+            if (first.attempts() > 0
+                    && first.isChained()
+                    && window.chainOf(first).size() < RoutingReader.COUNT_MAX
+                    && batch.isEmpty()) {
                 boolean unused = admit(search); // fills a redelivery with newer messages of its key
             }
             if (chooseChain(window.run(first, batch.roomForKey()), batch, search) == 0) {
@@ -251,6 +254,9 @@ final class QueueSelection {
      * The retry goes first, so that a busy key cannot starve it.
      */
     private static boolean waitsForKey(MessageLease messageLease, List<TopicLeases> sharingKeys, Search search) {
+        if (!messageLease.isChained()) {
+            return false;
+        }
         for (TopicLeases topic : sharingKeys) {
             for (QueueLeases other : topic.queues()) {
                 Iterator<MessageLease> chain =

@@ -42,6 +42,14 @@ public final class UnsentLeases {
         }
     }
 
+    /** Releases all leased messages, and makes the shard deliver a topic by ordering key from now on. */
+    public void releaseForOrdering(String topic) {
+        List<LeaseHandle> handles = leasedByQueue.stream()
+                .map(leased -> handle(leased, leased.offsets()))
+                .toList();
+        submit.accept(leases.orderByKey(group, topic, handles));
+    }
+
     /** Immediately releases the messages that were selected for the response, when that response cannot be sent. */
     public void releaseSent(DeliveryPlan deliveryPlan) {
         release(deliveryPlan.leased(), deliveryPlan.sent());

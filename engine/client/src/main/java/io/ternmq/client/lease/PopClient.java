@@ -13,6 +13,7 @@ import io.ternmq.engine.GroupMember.LeaseRequest;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.receive.DeliveryMode;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.remoting.ReceiptHandle;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -90,7 +91,8 @@ public final class PopClient {
         // Send the pending acks. A request for many messages indicates fast handlers. In that case, hold back later
         // acks until the next flush, unless other messages of their keys may wait for them.
         acks.flush(request.countMax() > GroupMember.RECEIVE_MAX
-                && !context.member().ordered()
+                && deliveryMode(request.topic()).ordering() == Ordering.NONE
+                && context.member().ordering() != Ordering.ALL
                 && !deliveryMode(request.topic()).isFair());
         if (closed) {
             acks.flush(false); // closed concurrently, so stop delaying acks
@@ -179,7 +181,7 @@ public final class PopClient {
                     LeasedMessage next = queue.remove();
                     (next.deadline().isAfter(fresh) ? found : unwanted).add(next);
                 }
-                if (context.member().ordered() && !found.isEmpty()) {
+                if (context.member().ordering() == Ordering.ALL && !found.isEmpty()) {
                     String broker = handle(found.get(found.size() - 1)).broker();
                     while (!queue.isEmpty() && handle(queue.element()).broker().equals(broker)) {
                         unwanted.add(queue.remove());

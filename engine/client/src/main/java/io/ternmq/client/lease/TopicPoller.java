@@ -17,6 +17,7 @@ import io.ternmq.protocol.batch.BatchCompression;
 import io.ternmq.protocol.message.RecordBatchLayout;
 import io.ternmq.protocol.message.WideRecords;
 import io.ternmq.protocol.receive.DeliveryMode;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.remoting.RankedQueue;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -26,9 +27,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Sends POP requests to the brokers of one topic. Thread-safe. */
 final class TopicPoller {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicPoller.class);
 
     /** The maximum timeout of one long poll. */
     private static final long POLL_MS_MAX = 20_000;
@@ -60,6 +64,7 @@ final class TopicPoller {
     private final Polls polls = new Polls();
     private final AtomicInteger turn = new AtomicInteger();
     private volatile boolean missing;
+    private volatile boolean hasWarnedOfKeys;
     private volatile boolean isTern = true;
     private volatile DeliveryMode deliveryMode = DeliveryMode.PLAIN;
 
@@ -137,7 +142,8 @@ final class TopicPoller {
                     .field("queueId", ANY_QUEUE)
                     .field("pollTime", 0)
                     .field("bname", broker)
-                    .field("order", context.member().ordered());
+                    .field("order", context.member().ordering() == Ordering.ALL)
+                    .field(DeliveryMode.KEYS_FIELD, context.member().ordering() == Ordering.KEYS);
             return inLane(call).expect(serverConnection);
         });
     }
@@ -221,7 +227,8 @@ final class TopicPoller {
                 .field("initMode", FROM_FIRST)
                 .field("expType", ExactTagFilter.language(filter))
                 .field("exp", filter.expression())
-                .field("order", context.member().ordered());
+                .field("order", context.member().ordering() == Ordering.ALL)
+                .field(DeliveryMode.KEYS_FIELD, context.member().ordering() == Ordering.KEYS);
         if (request.perKeyMax() > 0) {
             call.field("perKeyMax", request.perKeyMax()); // an extension too; older releases send one key
         }
@@ -252,14 +259,14 @@ final class TopicPoller {
                 if (response.get("hasRetries") == null) { // only a TernMQ server sets this field
                     isTern = false;
                 }
-                deliveryMode = new DeliveryMode(
-                        context.member().ordered(),
-                        Objects.requireNonNullElse(response.get(DeliveryMode.FAIR_FIELD), ""),
-                        response.getBoolean(DeliveryMode.RATES_FIELD, false));
+                updateDeliveryMode(response);
                 int bytes = Math.max(1, response.body().readableBytes());
                 List<LeasedMessage> leases = PopResponseDecoder.read(
                         topic, broker, response, context.clock().time());
                 fittingCount = (int) Math.max(BULK_COUNT, RESPONSE_BYTES * leases.size() / bytes);
+                if (response.get(DeliveryMode.KEYS_FIELD) == null) {
+                    warnOfIgnoredKeys(leases, serverConnection);
+                }
                 yield leases;
             }
             case ResponseCode.PULL_NOT_FOUND, ResponseCode.POLLING_TIMEOUT -> List.of();
@@ -275,5 +282,29 @@ final class TopicPoller {
                 throw WireErrors.rejected(what, response);
             }
         };
+    }
+
+    private synchronized void updateDeliveryMode(RemotingFrame response) {
+        Ordering wanted = context.member().ordering();
+        boolean hasNoKeys = wanted == Ordering.KEYS && !response.getBoolean(DeliveryMode.KEYS_FIELD, true);
+        deliveryMode = new DeliveryMode(
+                hasNoKeys ? deliveryMode.ordering() : wanted,
+                Objects.requireNonNullElse(response.get(DeliveryMode.FAIR_FIELD), ""),
+                response.getBoolean(DeliveryMode.RATES_FIELD, false));
+    }
+
+    private void warnOfIgnoredKeys(List<LeasedMessage> leases, ServerConnection serverConnection) {
+        if (context.member().ordering() == Ordering.KEYS
+                && !hasWarnedOfKeys
+                && leases.stream()
+                        .anyMatch(each -> !each.message().orderingKey().isEmpty())) {
+            hasWarnedOfKeys = true;
+            LOG.warn(
+                    "Group '{}' can get the messages of an ordering key of '{}' out of order, because {} is not a TernMQ"
+                            + " server of version 0.6 or later. Upgrade it, or use ordered().",
+                    context.group(),
+                    topic,
+                    serverConnection.address());
+        }
     }
 }

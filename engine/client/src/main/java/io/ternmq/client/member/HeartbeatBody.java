@@ -97,7 +97,7 @@ record HeartbeatBody(
     private static MemberOptions union(MemberOptions first, MemberOptions last) {
         Map<String, Filter> topics = new LinkedHashMap<>(first.topics());
         topics.putAll(last.topics());
-        return new MemberOptions(last.group(), last.mode(), topics, last.ordered(), last.lane(), last.start());
+        return new MemberOptions(last.group(), last.mode(), topics, last.ordering(), last.lane(), last.start());
     }
 
     private void writeConsumer(JsonGenerator json, MemberOptions options) throws IOException {

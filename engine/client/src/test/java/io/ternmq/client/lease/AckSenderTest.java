@@ -18,6 +18,7 @@ import io.ternmq.client.wire.LocalServer.Answer;
 import io.ternmq.client.wire.LocalServer.Asked;
 import io.ternmq.engine.GroupMember.AckListener;
 import io.ternmq.engine.MemberOptions;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.remoting.ReceiptHandle;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
@@ -47,7 +48,7 @@ class AckSenderTest {
             "billing",
             MemberOptions.Mode.LEASED,
             Map.of("orders", Filter.all()),
-            false,
+            Ordering.NONE,
             Optional.empty(),
             StartAt.EARLIEST);
     private final AckSender sender = new AckSender(

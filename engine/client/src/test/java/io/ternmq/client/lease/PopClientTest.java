@@ -18,6 +18,7 @@ import io.ternmq.client.wire.TurnedConnections;
 import io.ternmq.engine.GroupMember.LeaseRequest;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.MemberOptions;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import java.io.ByteArrayOutputStream;
@@ -57,7 +58,7 @@ class PopClientTest {
                 "billing",
                 MemberOptions.Mode.LEASED,
                 Map.of("orders", Filter.all()),
-                isOrdered,
+                isOrdered ? Ordering.ALL : Ordering.NONE,
                 Optional.empty(),
                 StartAt.EARLIEST);
         return new PopClient(new PopContext(

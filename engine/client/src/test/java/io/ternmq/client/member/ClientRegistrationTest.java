@@ -17,6 +17,7 @@ import io.ternmq.client.wire.LocalServer;
 import io.ternmq.client.wire.LocalServer.Answer;
 import io.ternmq.client.wire.TurnedConnections;
 import io.ternmq.engine.MemberOptions;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
@@ -124,7 +125,7 @@ class ClientRegistrationTest {
                 "billing",
                 MemberOptions.Mode.LEASED,
                 Map.of("orders", Filter.sql("price > 5")),
-                false,
+                Ordering.NONE,
                 Optional.empty(),
                 StartAt.EARLIEST);
         ClientRegistration.Membership membership =
@@ -161,7 +162,12 @@ class ClientRegistrationTest {
 
     private static MemberOptions terms(Optional<String> lane) {
         return new MemberOptions(
-                "billing", MemberOptions.Mode.LEASED, Map.of("orders", Filter.all()), false, lane, StartAt.EARLIEST);
+                "billing",
+                MemberOptions.Mode.LEASED,
+                Map.of("orders", Filter.all()),
+                Ordering.NONE,
+                lane,
+                StartAt.EARLIEST);
     }
 
     @Test

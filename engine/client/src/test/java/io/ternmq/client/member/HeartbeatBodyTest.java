@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.ternmq.Filter;
 import io.ternmq.StartAt;
 import io.ternmq.engine.MemberOptions;
+import io.ternmq.protocol.receive.Ordering;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +27,7 @@ class HeartbeatBodyTest {
                 "billing",
                 MemberOptions.Mode.LEASED,
                 Map.of("orders", Filter.tags("paid", "open")),
-                false,
+                Ordering.NONE,
                 Optional.empty(),
                 StartAt.EARLIEST);
         byte[] body = new HeartbeatBody("me", List.of("producers"), List.of(terms), 7).toBytes();
@@ -55,7 +56,7 @@ class HeartbeatBodyTest {
                 "billing",
                 MemberOptions.Mode.LEASED,
                 Map.of("orders", Filter.tags("paid")),
-                false,
+                Ordering.NONE,
                 Optional.empty(),
                 StartAt.EARLIEST);
         byte[] body = new HeartbeatBody("me", List.of(), List.of(terms), 7).running(1_000, "main RUNNABLE");

@@ -7,6 +7,7 @@ import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.StartAt;
 import io.ternmq.engine.MemberOptions;
+import io.ternmq.protocol.receive.Ordering;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
@@ -71,7 +72,7 @@ class JoinedGroupTest {
 
     private static JoinedGroup.Joined member(Optional<String> lane, Map<String, Filter> topics) {
         MemberOptions terms =
-                new MemberOptions("billing", MemberOptions.Mode.LEASED, topics, false, lane, StartAt.EARLIEST);
+                new MemberOptions("billing", MemberOptions.Mode.LEASED, topics, Ordering.NONE, lane, StartAt.EARLIEST);
         return new JoinedGroup.Joined(terms, () -> {});
     }
 }

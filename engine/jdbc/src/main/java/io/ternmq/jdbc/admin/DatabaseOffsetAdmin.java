@@ -199,7 +199,11 @@ record DatabaseOffsetAdmin(AdminContext context) implements OffsetAdmin {
                 .forEach((key, messages) -> {
                     StoredProgress.Pending first = messages.get(0);
                     long waiting = messages.size() - 1 + parked.getOrDefault(key.hash(), 0L);
-                    if (first.attempts() > 0 && waiting > 0) {
+                    // Unless the consumer orders them too, messages without a key are all delivered at once.
+                    boolean isParallel = key.shown().isEmpty()
+                            && !parked.containsKey(key.hash())
+                            && messages.stream().allMatch(one -> one.attempts() > 0);
+                    if (first.attempts() > 0 && waiting > 0 && !isParallel) {
                         blocked.add(new BlockedKeyView(
                                 key.shown(),
                                 range.topic(),

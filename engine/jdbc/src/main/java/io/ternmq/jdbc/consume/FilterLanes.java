@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.protocol.receive.Ordering;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,9 +15,9 @@ import java.util.function.Predicate;
  * partitions. Each other filter has a lane, through which its members get the messages that the owners do not want.
  *
  * @param owning the filter of the partitions' owners, as {@link FilterText}
- * @param others the filters that have a lane, each with whether it is consumed in order
+ * @param others the filters that have a lane, each with its ordering
  */
-record FilterLanes(String owning, Map<String, Boolean> others) {
+record FilterLanes(String owning, Map<String, Ordering> others) {
 
     static final FilterLanes NONE = new FilterLanes("*", Map.of());
 
@@ -25,10 +26,10 @@ record FilterLanes(String owning, Map<String, Boolean> others) {
         return "filter " + UUID.nameUUIDFromBytes(filter.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns the lanes' names, each with whether it is consumed in order. */
-    Map<String, Boolean> open() {
-        Map<String, Boolean> open = new HashMap<>();
-        others.forEach((filter, isOrdered) -> open.put(name(filter), isOrdered));
+    /** Returns the lanes' names, each with its ordering. */
+    Map<String, Ordering> open() {
+        Map<String, Ordering> open = new HashMap<>();
+        others.forEach((filter, ordering) -> open.put(name(filter), ordering));
         return open;
     }
 

@@ -19,6 +19,7 @@ import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.partition.OrderGate;
 import io.ternmq.protocol.receive.LeaseExpiry;
+import io.ternmq.protocol.receive.Ordering;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -107,7 +108,7 @@ final class GroupTopic {
             boolean byPriority,
             LeaseRequest request,
             Predicate<MessageRow> wanted,
-            boolean ordered,
+            Ordering ordering,
             CompletableFuture<List<LeasedMessage>> result) {}
 
     GroupTopic(Group group, String topic, Context context) {
@@ -379,12 +380,12 @@ final class GroupTopic {
     // ---- receiving
 
     CompletableFuture<List<LeasedMessage>> receive(
-            LeaseRequest request, Predicate<MessageRow> wanted, boolean ordered) {
+            LeaseRequest request, Predicate<MessageRow> wanted, Ordering ordering) {
         PendingReceive receive;
         boolean isFirst;
         synchronized (this) {
             receive = new PendingReceive(
-                    ++receives, isPriorityTurn(), request, wanted, ordered, new CompletableFuture<>());
+                    ++receives, isPriorityTurn(), request, wanted, ordering, new CompletableFuture<>());
             batchSize = Math.max(batchSize, request.countMax());
             isFirst = pendingReceives.isEmpty();
             pendingReceives.add(receive);
@@ -481,7 +482,7 @@ final class GroupTopic {
                 }
                 messages = messages(first, first.byPriority() && !first.equals(overdue));
                 if (messages.isEmpty()) {
-                    requestMore(first.ordered());
+                    requestMore();
                     return;
                 }
                 pendingReceives.remove(first);
@@ -503,13 +504,15 @@ final class GroupTopic {
         }
         long nowMs = context.time().nowMs();
         Duration invisible = receive.request().invisible();
-        if (receive.ordered()) {
+        Ordering ordering = receive.ordering();
+        if (owned.values().stream().anyMatch(each -> each.cursor.keepsOrder(ordering))) {
             applyGate();
         }
         if (!fair.refresh(owned.values(), nowMs)) {
             return messages;
         }
-        int perKeyMax = receive.ordered() ? receive.request().perKeyMax() : PartitionCursor.UNORDERED;
+        int perKeyMax =
+                Math.max(ordering == Ordering.ALL ? 0 : 1, receive.request().perKeyMax());
         // Fair keys take turns across the partitions, so these first only fill their windows.
         boolean takesTurns = fair.isFair() && !receive.byPriority();
         List<OwnedPartition> turns = new ArrayList<>(owned.values());
@@ -534,14 +537,14 @@ final class GroupTopic {
             long nextBefore = each.cursor.next();
 
             for (PartitionCursor.Delivery delivery : each.cursor.receive(
-                    takesTurns ? 0 : left, nowMs, invisible.toMillis(), receive.wanted(), perKeyMax)) {
+                    takesTurns ? 0 : left, nowMs, invisible.toMillis(), receive.wanted(), ordering, perKeyMax)) {
                 messages.add(toLease(each, delivery, nowMs, invisible));
             }
             if (fair.isFair()) {
                 onReadAhead(each, each.cursor.next() > nextBefore, nowMs);
                 retries.start(each, nowMs);
                 lookups.start(each, each.cursor.missing(nowMs, LOOKED_UP_MAX, false));
-            } else if (receive.ordered() && left == receive.request().countMax() - messages.size()) {
+            } else if (each.cursor.isOrdered() && left == receive.request().countMax() - messages.size()) {
                 lookPastBlockedKeys(each, nextBefore, nowMs);
             }
             if (each.cursor.hasParked()) {
@@ -551,9 +554,7 @@ final class GroupTopic {
             if (each.cursor.takeRoutingRequest()) {
                 lanes.onChange(true);
             }
-            if (receive.ordered()
-                    && receive.request().perKeyMax() == 0
-                    && !messages.isEmpty()) { // one ordering group at a time
+            if (perKeyMax == 0 && !messages.isEmpty()) { // one ordering group at a time
                 break;
             }
             if (each.cursor.isFull()) {
@@ -669,7 +670,7 @@ final class GroupTopic {
      * Called when nothing can be delivered. Loads the due messages that are not in memory. Requests a checkpoint if a
      * partition may not deliver more without one. Schedules a wake-up for the next due message.
      */
-    private void requestMore(boolean ordered) {
+    private void requestMore() {
         long nowMs = context.time().nowMs();
         long nextMs = Long.MAX_VALUE;
         for (OwnedPartition each : owned.values()) {
@@ -679,7 +680,7 @@ final class GroupTopic {
             if (each.cursor.isAtLimit()) {
                 context.checkpointRequest().run();
             }
-            lookups.start(each, each.cursor.missing(nowMs, LOOKED_UP_MAX, ordered));
+            lookups.start(each, each.cursor.missing(nowMs, LOOKED_UP_MAX, each.cursor.isOrdered()));
             if (each.cursor.stallDeadlineMs() > nowMs) {
                 nextMs = Math.min(nextMs, each.cursor.stallDeadlineMs());
             }

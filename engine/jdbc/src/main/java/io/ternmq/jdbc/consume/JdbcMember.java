@@ -13,6 +13,7 @@ import io.ternmq.jdbc.topic.Group;
 import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.receive.DeliveryMode;
 import io.ternmq.protocol.receive.LeaseExpiry;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
 import java.time.Instant;
@@ -129,7 +130,7 @@ final class JdbcMember implements GroupMember {
         void start(LeaseRequest request) {
             Instant deadline = clock.instant().plus(request.waitAtMost());
             CompletableFuture<List<LeasedMessage>> received =
-                    Futures.of(() -> topic.receive(request, filter, isOrdered()));
+                    Futures.of(() -> topic.receive(request, filter, ordering()));
             pending = received;
             var unused = received.thenCompose(all -> withoutExpired(all, request.topic()))
                     .thenCompose(live -> afterExpiries(live, request.attemptsMax()))
@@ -216,8 +217,8 @@ final class JdbcMember implements GroupMember {
         return assignor.checkpointAll().thenAccept(stored -> {});
     }
 
-    private boolean isOrdered() {
-        return options.ordered() || failed.current(group).isOrdered();
+    private Ordering ordering() {
+        return failed.current(group).ordering(options.ordering());
     }
 
     private static int partitionIdOf(LeasedMessage lease) {
@@ -239,7 +240,7 @@ final class JdbcMember implements GroupMember {
 
     @Override
     public DeliveryMode deliveryMode(String topic) {
-        return DeliveryMode.of(isOrdered(), failed.current(group).attributes());
+        return DeliveryMode.of(ordering(), failed.current(group).attributes());
     }
 
     @Override
@@ -263,7 +264,7 @@ final class JdbcMember implements GroupMember {
         if (failed.isExhausted(lease.message(), group, attemptsMax)) {
             return deadLetter(lease, reason);
         }
-        if (isOrdered()) {
+        if (ordering().covers(lease.message().orderingKey())) {
             failed.recordOrderedFailure(
                     group, partitionIdOf(lease), lease.message().offset(), reason);
         }

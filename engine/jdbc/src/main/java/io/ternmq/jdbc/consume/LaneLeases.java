@@ -9,6 +9,7 @@ import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.protocol.receive.LeaseExpiry;
+import io.ternmq.protocol.receive.Ordering;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -54,7 +55,7 @@ final class LaneLeases implements MemberReceives, MemberLeases {
     private record Pending(
             GroupMember.LeaseRequest request,
             Predicate<MessageRow> wanted,
-            boolean ordered,
+            Ordering ordering,
             CompletableFuture<Boolean> looked,
             CompletableFuture<List<LeasedMessage>> result) {}
 
@@ -89,8 +90,8 @@ final class LaneLeases implements MemberReceives, MemberLeases {
 
     @Override
     public CompletableFuture<List<LeasedMessage>> receive(
-            GroupMember.LeaseRequest request, Predicate<MessageRow> wanted, boolean ordered) {
-        Pending receive = new Pending(request, wanted, ordered, new CompletableFuture<>(), new CompletableFuture<>());
+            GroupMember.LeaseRequest request, Predicate<MessageRow> wanted, Ordering ordering) {
+        Pending receive = new Pending(request, wanted, ordering, new CompletableFuture<>(), new CompletableFuture<>());
         pending.add(receive);
         poll.wake();
         context.time().later(request.waitAtMost(), () -> {
@@ -127,7 +128,7 @@ final class LaneLeases implements MemberReceives, MemberLeases {
         int group = topic.group().id();
         Duration invisible = receive.request().invisible();
         // each ordering group offers only one message at a time
-        int countMax = receive.ordered() && receive.request().perKeyMax() == 0
+        int countMax = receive.ordering() == Ordering.ALL && receive.request().perKeyMax() == 0
                 ? 1
                 : receive.request().countMax();
         List<Offer> visible = context.offers().visible(connection, group, known, lane, countMax);

@@ -3,6 +3,7 @@ package io.ternmq.jdbc.consume;
 import io.ternmq.jdbc.consume.AdaptivePoll.Outcome;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.topic.Group;
+import io.ternmq.protocol.receive.Ordering;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -83,12 +84,11 @@ final class LaneRouter {
             return Outcome.FINISHED;
         }
         Group group = topic.group();
-        Map<String, Boolean> open =
+        Map<String, Ordering> open =
                 new HashMap<>(context.processes().openLanes(connection, group.name(), topic.topic()));
         open.putAll(filters.open());
-        if (context.topics().current(group).isOrdered()) {
-            open.replaceAll((lane, isOrdered) -> true);
-        }
+        Group current = context.topics().current(group);
+        open.replaceAll((lane, ordering) -> current.ordering(ordering));
         hasOpenLanes = !open.isEmpty();
         List<Integer> parts =
                 windows.keySet().stream().map(PartitionCursor::part).toList();

@@ -3,6 +3,7 @@ package io.ternmq.jdbc.consume;
 import io.ternmq.jdbc.consume.OfferRows.Offer;
 import io.ternmq.jdbc.consume.UnackedMessage.Route;
 import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.protocol.receive.Ordering;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,16 +39,16 @@ final class LaneRouting {
     /** The offers to withdraw until their retry is due, because an offer holds a permit of its fair key. */
     final Set<Offer> nacked = new HashSet<>();
 
-    private final Map<String, Boolean> open;
+    private final Map<String, Ordering> open;
     private final Map<Integer, Map<Long, Offer>> stored = new HashMap<>();
     private final Function<MessageRow, String> filterLane;
     private final long nowMs;
 
     /**
-     * @param open the lanes that have consumers, each with whether it is consumed in order
+     * @param open the lanes that have consumers, each with its ordering
      * @param filterLane see {@link FilterLanes#compile}
      */
-    LaneRouting(Map<String, Boolean> open, Function<MessageRow, String> filterLane, List<Offer> offers, long nowMs) {
+    LaneRouting(Map<String, Ordering> open, Function<MessageRow, String> filterLane, List<Offer> offers, long nowMs) {
         this.open = open;
         this.filterLane = filterLane;
         this.nowMs = nowMs;
@@ -122,12 +123,14 @@ final class LaneRouting {
             message.filterLane = filterLane.apply(message.row);
         }
         String lane = open.containsKey(message.lane) ? message.lane : message.filterLane;
-        Boolean isOrdered = open.get(lane);
-        if (isOrdered == null || !hasCapacity) {
+        Ordering ordering = open.get(lane);
+        if (ordering == null || !hasCapacity) {
             message.route = Route.BASE;
             return;
         }
         message.lease = 0;
+        boolean isOrdered =
+                message.orderingGroup == null ? ordering != Ordering.NONE : ordering.covers(message.orderingGroup);
         message.route = (isOrdered && !isFirstOfGroup) || !cursor.tryOffer(message) ? Route.WAITING : Route.OFFERED;
         if (message.route == Route.OFFERED) {
             added.add(new Offer(cursor.part(), message.pos, lane, message.attempts, nowMs));

@@ -4,6 +4,7 @@ import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.protocol.partition.OrderGate;
 import io.ternmq.protocol.partition.Unfinished;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.window.DeliveryKeys;
 import io.ternmq.protocol.window.DeliveryWindow;
 import io.ternmq.protocol.window.FairKeys;
@@ -40,8 +41,6 @@ final class PartitionCursor {
 
     /** The maximum number of unacknowledged messages. At this count, the partition delivers no new messages. */
     static final int UNACKED_MAX = 4_096;
-
-    static final int UNORDERED = -1;
 
     /** A failover loses the latest commits, so the latest dead letters show whether it has lost any. */
     private static final int DEAD_LETTERED_MAX = 64;
@@ -88,6 +87,9 @@ final class PartitionCursor {
 
     private @Nullable FairKeys fairKeys;
     private long meanRowBytes = 1;
+    /** Whether a message with an ordering key has been read. Until then, {@link Ordering#KEYS} costs nothing. */
+    private boolean hasKeys;
+
     private boolean hasMemory = true;
     private boolean allowsOffers = true;
     private boolean isChanged;
@@ -138,7 +140,8 @@ final class PartitionCursor {
         this.checkpointedNext = next;
         updateCommitted();
         this.isChanged = true;
-        setRules(text.isOrdered());
+        hasKeys = text.isOrdered();
+        setRules(hasKeys ? Ordering.ALL : Ordering.NONE);
     }
 
     private void add(UnackedMessage message, long begin, long end) {
@@ -150,8 +153,8 @@ final class PartitionCursor {
         }
     }
 
-    private void setRules(boolean ordered) {
-        if (window.setRules(ordered, fairKeys)) {
+    private void setRules(Ordering ordering) {
+        if (window.setRules(ordering, fairKeys)) {
             unacked.values().forEach(window::remove);
             addedEnd = 0;
             isChanged = true;
@@ -200,7 +203,7 @@ final class PartitionCursor {
     /** Returns whether the keys of all unacknowledged messages are known, so that their leases are counted. */
     boolean setFairKeys(@Nullable FairKeys keys, long nowMs) {
         fairKeys = keys;
-        setRules(window.isOrdered());
+        setRules(window.ordering());
         updateStatuses(nowMs);
         return addedEnd == ALL_ADDED;
     }
@@ -208,7 +211,7 @@ final class PartitionCursor {
     /** Takes the messages out of the fair keys, which the other partitions go on using. */
     void close() {
         fairKeys = null;
-        setRules(window.isOrdered());
+        setRules(window.ordering());
     }
 
     private void remove(UnackedMessage message) {
@@ -303,6 +306,7 @@ final class PartitionCursor {
         }
         for (MessageRow row : rows) {
             prefetched.add(row);
+            hasKeys = hasKeys || !row.orderingGroup().isEmpty();
             prefetchedBytes += row.heapBytes();
         }
         meanRowBytes = prefetchedBytes / prefetched.size();
@@ -347,15 +351,20 @@ final class PartitionCursor {
      *
      * @param invisibleMs the lease duration
      * @param wanted the filter; messages that do not match count as acknowledged
-     * @param perKeyMax for an ordered receive, the most messages of one ordering key, or 0 for any number of a single
-     *     key; otherwise {@link #UNORDERED}
+     * @param perKeyMax the most messages of one ordering key, or 0 for any number of a single key
      */
-    List<Delivery> receive(int countMax, long nowMs, long invisibleMs, Predicate<MessageRow> wanted, int perKeyMax) {
+    List<Delivery> receive(
+            int countMax,
+            long nowMs,
+            long invisibleMs,
+            Predicate<MessageRow> wanted,
+            Ordering ordering,
+            int perKeyMax) {
         // the next checkpoint must record the longest lease duration requested for the prefetched messages
         if (!prefetched.isEmpty()) {
             hiddenMs = Math.max(hiddenMs, invisibleMs);
         }
-        setRules(perKeyMax != UNORDERED);
+        setRules(keepsOrder(ordering) ? ordering : Ordering.NONE);
         if (mayHoldUnfiltered && (dueMs <= nowMs || window.isFair() || nextDeliverable() != null)) {
             dropUnwanted(nowMs, wanted);
         }
@@ -412,7 +421,10 @@ final class PartitionCursor {
     /** Moves prefetched messages into the window, and returns whether there were any. */
     private boolean admit(int countMax, Predicate<MessageRow> wanted, long nowMs) {
         long before = next;
-        while (next - before < countMax && canAdvance() && (!window.isOrdered() || next < gate.limit(number))) {
+        while (next - before < countMax
+                && canAdvance()
+                && (next < gate.limit(number)
+                        || !window.ordering().covers(prefetched.element().orderingGroup()))) {
             if ((window.isFair() && !window.wantsNew(nowMs, nextDeliverable() == null)) || !advance(wanted, nowMs)) {
                 break;
             }
@@ -438,6 +450,11 @@ final class PartitionCursor {
 
     boolean isOrdered() {
         return window.isOrdered();
+    }
+
+    /** Returns whether a receive with this ordering makes any message wait for another. */
+    boolean keepsOrder(Ordering ordering) {
+        return ordering == Ordering.ALL || (ordering == Ordering.KEYS && hasKeys);
     }
 
     /** Reads ahead for a fair group between its receives, and returns whether it has advanced. */
@@ -495,7 +512,7 @@ final class PartitionCursor {
         boolean isFree = message.pos < addedEnd
                 && isDue(message, nowMs)
                 && !message.isForOthers
-                && !(window.isOrdered() && isHeld(message));
+                && !(message.isChained() && isHeld(message));
         boolean waitsForLane = message.route == UnackedMessage.Route.WAITING && message.dueMs <= nowMs;
         Status unleased = waitsForLane ? Status.THROTTLED : Status.HIDDEN;
         Status unavailable = message.isLeased(nowMs) ? Status.LEASED : unleased;
@@ -542,6 +559,7 @@ final class PartitionCursor {
     void load(UnackedMessage message, MessageRow row) {
         boolean isFirstLoad = message.orderingGroup == null;
         message.load(row);
+        hasKeys = hasKeys || !row.orderingGroup().isEmpty();
         addLoaded();
         if (isFirstLoad && (!message.lane.isEmpty() || message.isForeign)) {
             markUnfiltered(message);

@@ -8,6 +8,7 @@ import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.jdbc.topic.JdbcNames;
+import io.ternmq.protocol.receive.Ordering;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -61,7 +62,7 @@ final class Processes {
      *
      * @param topics its subscriptions, with each filter as {@link FilterText}
      * @param lane the canary lane; empty for a regular consumer
-     * @param ordered whether it receives in order
+     * @param ordering {@link Ordering#KEYS} also for an unordered member of an earlier version
      * @param joinedMs by the database clock; 0 for a member of an earlier version
      */
     record Registration(
@@ -70,7 +71,7 @@ final class Processes {
             String name,
             Map<String, String> topics,
             String lane,
-            boolean ordered,
+            Ordering ordering,
             Status status,
             long joinedMs) {
 
@@ -80,11 +81,11 @@ final class Processes {
             String lane =
                     options.mode() == MemberOptions.Mode.LEASED ? options.lane().orElse("") : "";
             return new Registration(
-                    options.group(), options.mode(), name, filters, lane, options.ordered(), Status.ACTIVE, nowMs);
+                    options.group(), options.mode(), name, filters, lane, options.ordering(), Status.ACTIVE, nowMs);
         }
 
         Registration with(Status newStatus) {
-            return new Registration(group, mode, name, topics, lane, ordered, newStatus, joinedMs);
+            return new Registration(group, mode, name, topics, lane, ordering, newStatus, joinedMs);
         }
 
         private static List<Registration> parseAll(String text) {
@@ -109,13 +110,14 @@ final class Processes {
             }
             String[] group = words[0].split("@", -1);
             String lane = group.length > 1 ? URLDecoder.decode(group[1], StandardCharsets.UTF_8) : "";
+            Ordering weaker = details.length > 3 ? Ordering.NONE : Ordering.KEYS;
             return new Registration(
                     group[0],
                     MemberOptions.Mode.valueOf(words[1]),
                     words[2],
                     topics,
                     lane,
-                    group.length > 2 || Boolean.parseBoolean(details[2]),
+                    group.length > 2 || Boolean.parseBoolean(details[2]) ? Ordering.ALL : weaker,
                     Status.valueOf(details[0]),
                     Long.parseLong(details[1]));
         }
@@ -125,6 +127,8 @@ final class Processes {
          * separate group.
          */
         private String text() {
+            boolean ordered = ordering == Ordering.ALL;
+            String details = status + "@" + joinedMs + '@' + ordered + (ordering == Ordering.NONE ? "@unordered" : "");
             return group
                     + (lane.isEmpty() ? "" : '@' + URLEncoder.encode(lane, StandardCharsets.UTF_8))
                     + (ordered && !lane.isEmpty() ? "@ordered" : "")
@@ -136,7 +140,7 @@ final class Processes {
                     + topics.keySet().stream()
                             .sorted()
                             .limit(1)
-                            .map(topic -> topic + '=' + status + '@' + joinedMs + '@' + ordered + ',')
+                            .map(topic -> topic + '=' + details + ',')
                             .collect(Collectors.joining())
                     + new TreeMap<>(topics)
                             .entrySet().stream()
@@ -250,9 +254,9 @@ final class Processes {
     }
 
     /**
-     * Reads the canary lanes that have a live consumer of a topic. Maps each lane to whether it is consumed in order.
+     * Reads the canary lanes that have a live consumer of a topic. Maps each lane to its ordering.
      */
-    Map<String, Boolean> openLanes(Connection connection, String group, String topic) throws SQLException {
+    Map<String, Ordering> openLanes(Connection connection, String group, String topic) throws SQLException {
         // ignore the database time, because recording a clock sample would count as a heartbeat
         return lanes(read(connection, nowMs -> {}), group, topic);
     }
@@ -262,11 +266,11 @@ final class Processes {
         return !lanes(alive, group, topic).isEmpty();
     }
 
-    private static Map<String, Boolean> lanes(List<Row> rows, String group, String topic) {
+    private static Map<String, Ordering> lanes(List<Row> rows, String group, String topic) {
         return rows.stream()
                 .flatMap(row -> row.members().stream())
                 .filter(each -> each.shares(group, topic) && !each.lane().isEmpty())
-                .collect(Collectors.toMap(Registration::lane, Registration::ordered, Boolean::logicalOr));
+                .collect(Collectors.toMap(Registration::lane, Registration::ordering, Ordering::stronger));
     }
 
     /** Describes each case in which a group has more consuming processes than the topic has partitions. */
@@ -347,12 +351,12 @@ final class Processes {
      * stay with the old version until a rolling deployment ends.
      */
     FilterLanes filterLanes(String group, String topic) {
-        Map<String, Boolean> widest = new LinkedHashMap<>();
+        Map<String, Ordering> widest = new LinkedHashMap<>();
         alive.stream()
                 .flatMap(row -> row.members().stream())
                 .filter(each -> each.isActive(group, topic))
                 .sorted(Comparator.comparingLong(Registration::joinedMs))
-                .forEach(each -> widest.merge(each.filter(topic), each.ordered(), Boolean::logicalOr));
+                .forEach(each -> widest.merge(each.filter(topic), each.ordering(), Ordering::stronger));
         List<String> all = List.copyOf(widest.keySet());
         widest.keySet()
                 .removeIf(filter -> all.stream()

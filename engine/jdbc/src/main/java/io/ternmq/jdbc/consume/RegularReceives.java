@@ -3,6 +3,7 @@ package io.ternmq.jdbc.consume;
 import io.ternmq.engine.GroupMember.LeaseRequest;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.protocol.receive.Ordering;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -34,10 +35,10 @@ final class RegularReceives implements MemberReceives {
 
     @Override
     public CompletableFuture<List<LeasedMessage>> receive(
-            LeaseRequest request, Predicate<MessageRow> wanted, boolean ordered) {
+            LeaseRequest request, Predicate<MessageRow> wanted, Ordering ordering) {
         boolean isInLane = topic.lanes().hasLane(filter);
         CompletableFuture<List<LeasedMessage>> result =
-                isInLane ? lane.receive(request, wanted, ordered) : topic.receive(request, wanted, ordered);
+                isInLane ? lane.receive(request, wanted, ordering) : topic.receive(request, wanted, ordering);
         if (!result.isDone()) {
             pending.put(result, isInLane);
             var unused = result.whenComplete((messages, failure) -> pending.remove(result));

@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.topic;
 
 import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.protocol.receive.Ordering;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Map;
@@ -34,6 +35,11 @@ public record Group(int id, String name, int attempts, Map<String, String> attri
 
     public static Group read(ResultSet row) throws SQLException {
         return new Group(row.getInt(1), row.getString(2), row.getInt(3), StoredAttributes.read(row, 4));
+    }
+
+    /** Returns the ordering for a consumer that asks for the given one. */
+    public Ordering ordering(Ordering requested) {
+        return isOrdered() ? Ordering.ALL : requested.inGroup(attributes());
     }
 
     public boolean isOrdered() {

@@ -9,6 +9,7 @@ import io.ternmq.jdbc.state.EntryRows;
 import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.attribute.TopicSetting;
+import io.ternmq.protocol.receive.Ordering;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -117,8 +118,11 @@ public final class StoredAttributes {
         }
         return switch (name) {
             case Priority.FACTOR -> Priority.problem(value);
+            case Ordering.UNORDERED -> Ordering.problem(value);
             case Group.PAUSED, Group.ORDERED -> value.equals("true") ? null : name + ": " + value + " (expected: true)";
-            default -> "attribute: " + name + " (expected: " + Priority.FACTOR + ", " + FairAttributes.NAMES + ")";
+            default ->
+                "attribute: " + name + " (expected: " + Priority.FACTOR + ", " + Ordering.UNORDERED + ", "
+                        + FairAttributes.NAMES + ")";
         };
     }
 

@@ -6,6 +6,7 @@ import io.ternmq.jdbc.consume.OfferRows.Offer;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.receive.Ordering;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,13 +76,13 @@ class LaneRoutingTest {
 
         cursor.setWantedElsewhere(row -> false);
 
-        assertThat(receiveNothingAndRoute(Map.of("blue", false)))
+        assertThat(receiveNothingAndRoute(Map.of("blue", Ordering.NONE)))
                 .extracting(Offer::lane)
                 .containsExactly("blue");
     }
 
-    private List<Offer> receiveNothingAndRoute(Map<String, Boolean> open) {
-        assertThat(cursor.receive(1, nowMs, LEASE_MS, row -> false, PartitionCursor.UNORDERED))
+    private List<Offer> receiveNothingAndRoute(Map<String, Ordering> open) {
+        assertThat(cursor.receive(1, nowMs, LEASE_MS, row -> false, Ordering.NONE, 1))
                 .isEmpty();
         var routing = new LaneRouting(open, row -> "", List.of(), nowMs);
         routing.route(cursor, cursor.window());
@@ -111,7 +112,7 @@ class LaneRoutingTest {
             cursor.advanceForLanes(LaneRouting.ROUTED_MAX, nowMs);
         }
         LaneRouting routing = new LaneRouting(
-                isOpen ? Map.of("blue", true) : Map.of(), row -> "", List.copyOf(offers.values()), nowMs);
+                isOpen ? Map.of("blue", Ordering.ALL) : Map.of(), row -> "", List.copyOf(offers.values()), nowMs);
         routing.route(cursor, cursor.window());
         if (random.nextBoolean()) {
             receiveInLane(random); // between the pass's read and its writes
@@ -125,7 +126,7 @@ class LaneRoutingTest {
     }
 
     private void receiveInBase(Random random) {
-        List<PartitionCursor.Delivery> batch = cursor.receive(2, nowMs, LEASE_MS, row -> true, 0);
+        List<PartitionCursor.Delivery> batch = cursor.receive(2, nowMs, LEASE_MS, row -> true, Ordering.ALL, 0);
         boolean fails = random.nextInt(4) == 0;
         for (PartitionCursor.Delivery each : batch) {
             if (fails) {

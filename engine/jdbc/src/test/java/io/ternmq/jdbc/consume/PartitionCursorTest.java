@@ -1,11 +1,11 @@
 package io.ternmq.jdbc.consume;
 
-import static io.ternmq.jdbc.consume.PartitionCursor.UNORDERED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.receive.Ordering;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,14 +28,14 @@ class PartitionCursorTest {
     @Test
     void handsOutWhatWasReadOnceItsMarkIsNoted() {
         PartitionCursor partitionCursor = begun(4);
-        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED))
+        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.NONE, 1))
                 .isEmpty();
         assertThat(partitionCursor.isAtLimit()).isTrue();
 
         note(partitionCursor);
-        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED)))
+        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.NONE, 1)))
                 .containsExactly(0L, 1L, 2L, 3L);
-        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED))
+        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.NONE, 1))
                 .isEmpty();
     }
 
@@ -43,7 +43,7 @@ class PartitionCursorTest {
     void isDoneUpToTheFirstThatIsNot() {
         PartitionCursor partitionCursor = noted(4);
         List<PartitionCursor.Delivery> taken =
-                partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED);
+                partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.NONE, 1);
         partitionCursor.ack(taken.get(1).row().pos());
         partitionCursor.ack(taken.get(2).row().pos());
         assertThat(partitionCursor.committed()).isZero();
@@ -55,11 +55,11 @@ class PartitionCursorTest {
     void redeliversMessagesWhoseLeasesExpired() {
         PartitionCursor partitionCursor = noted(1);
         PartitionCursor.Delivery first = partitionCursor
-                .receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED)
+                .receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.NONE, 1)
                 .get(0);
         nowMs += LEASE_MS;
         PartitionCursor.Delivery second = partitionCursor
-                .receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED)
+                .receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.NONE, 1)
                 .get(0);
         assertThat(second.attempt()).isEqualTo(2);
         assertThat(partitionCursor.held(0, first.lease())).as("who is late").isNull();
@@ -69,7 +69,7 @@ class PartitionCursorTest {
     @Test
     void countsFilteredMessagesAsConsumed() {
         PartitionCursor partitionCursor = noted(3);
-        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, row -> row.pos() == 2, UNORDERED)))
+        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, row -> row.pos() == 2, Ordering.NONE, 1)))
                 .containsExactly(2L);
         assertThat(partitionCursor.committed()).isEqualTo(2);
     }
@@ -77,27 +77,28 @@ class PartitionCursorTest {
     @Test
     void aFailureHoldsUpItsOrderingGroupOnly() {
         PartitionCursor partitionCursor = noted("a", "a", "b", "a", "b");
-        List<PartitionCursor.Delivery> ofA = partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, 0);
+        List<PartitionCursor.Delivery> ofA =
+                partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.ALL, 0);
         assertThat(positions(ofA)).containsExactly(0L, 1L, 3L);
-        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, 0)))
+        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.ALL, 0)))
                 .containsExactly(2L, 4L);
 
         partitionCursor.release(partitionCursor.unacked(0), nowMs + 1_000, 1);
         partitionCursor.release(partitionCursor.unacked(1), 0, 0);
         partitionCursor.release(partitionCursor.unacked(3), 0, 0);
-        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, 0))
+        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.ALL, 0))
                 .isEmpty();
         nowMs += 1_000;
-        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, 0)))
+        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.ALL, 0)))
                 .containsExactly(0L, 1L, 3L);
     }
 
     @Test
     void takeoverAfterACrashWaitsForPossibleLeases() {
         PartitionCursor crashed = noted(6);
-        crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED);
+        crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.NONE, 1);
         ClaimCheckpoint last = note(crashed); // 0 and 1 are in hand, nothing else was handed out by then
-        crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED);
+        crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.NONE, 1);
 
         PartitionCursor next = new PartitionCursor(last, 0, 6, nowMs);
         assertThat(next.committed()).isZero();
@@ -114,7 +115,7 @@ class PartitionCursorTest {
             each.isForeign = false;
         }
 
-        assertThat(positions(next.receive(8, nowMs, LEASE_MS, row -> row.pos() == 1, UNORDERED)))
+        assertThat(positions(next.receive(8, nowMs, LEASE_MS, row -> row.pos() == 1, Ordering.NONE, 1)))
                 .containsExactly(1L);
         assertThat(next.committed()).isOne();
     }
@@ -122,10 +123,10 @@ class PartitionCursorTest {
     @Test
     void aRetryIsDueAlthoughALaterMessageOfItsOrderingGroupWaits() {
         PartitionCursor cursor = noted("a", "a");
-        cursor.receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, 0);
+        cursor.receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.ALL, 0);
         cursor.release(cursor.unacked(0), nowMs + 50, 1);
 
-        assertThat(cursor.receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, 0))
+        assertThat(cursor.receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.ALL, 0))
                 .isEmpty();
         assertThat(cursor.nextDueMs(nowMs)).isEqualTo(nowMs + 50);
     }
@@ -133,10 +134,10 @@ class PartitionCursorTest {
     @Test
     void messagesThatArriveAfterACrashDoNotWaitForALease() {
         PartitionCursor crashed = begun(2);
-        assertThat(crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED))
+        assertThat(crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.NONE, 1))
                 .isEmpty();
         ClaimCheckpoint last = note(crashed);
-        assertThat(crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED))
+        assertThat(crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.NONE, 1))
                 .hasSize(2);
 
         PartitionCursor next = new PartitionCursor(last, 0, 100, nowMs);
@@ -148,7 +149,7 @@ class PartitionCursorTest {
     @Test
     void theMarkOfABusyPartitionRunsAheadUntilTheTrafficStops() {
         PartitionCursor partitionCursor = noted(200);
-        partitionCursor.receive(200, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED);
+        partitionCursor.receive(200, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.NONE, 1);
         nowMs += 1_000;
         assertThat(note(partitionCursor).limit()).isEqualTo(300);
         nowMs += 1_000;
@@ -178,8 +179,8 @@ class PartitionCursorTest {
                 partitionCursor.onCheckpointed(storing);
                 storing = null;
             }
-            for (PartitionCursor.Delivery each :
-                    partitionCursor.receive(random.nextInt(30), nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED)) {
+            for (PartitionCursor.Delivery each : partitionCursor.receive(
+                    random.nextInt(30), nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.NONE, 1)) {
                 assertThat(each.row().pos()).isLessThan(storedMark);
                 partitionCursor.ack(each.row().pos());
             }
@@ -190,7 +191,8 @@ class PartitionCursorTest {
     @Test
     void handoverResumesImmediately() {
         PartitionCursor giving = noted(6);
-        List<PartitionCursor.Delivery> taken = giving.receive(3, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED);
+        List<PartitionCursor.Delivery> taken =
+                giving.receive(3, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.NONE, 1);
         giving.ack(taken.get(0).row().pos());
         giving.ack(taken.get(2).row().pos());
 
@@ -224,7 +226,7 @@ class PartitionCursorTest {
             }
 
             List<Long> received =
-                    positions(cursor.receive(countMax, nowMs, LEASE_MS, PartitionCursorTest::all, perKeyMax));
+                    positions(cursor.receive(countMax, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.ALL, perKeyMax));
 
             assertThat(received).isSorted().isSubsetOf(allowed).hasSizeLessThanOrEqualTo(countMax);
             allowed.stream()
@@ -254,13 +256,13 @@ class PartitionCursorTest {
     @Test
     void aMessageThatWasOnlyReadAheadIsNoSuspectAfterAHandOver() {
         PartitionCursor giving = noted("a", "a");
-        giving.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, 1);
+        giving.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.ALL, 1);
         giving.ack(0);
         PartitionCursor taking = new PartitionCursor(giving.finalCheckpoint().checkpoint(), 0, 2, nowMs);
         taking.load(taking.unacked(1), rows(1, "a").get(0));
         taking.unacked(1).isForeign = false;
 
-        assertThat(taking.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, 1))
+        assertThat(taking.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.ALL, 1))
                 .extracting(PartitionCursor.Delivery::hasExpired)
                 .containsExactly(false);
     }
@@ -278,7 +280,7 @@ class PartitionCursorTest {
         PartitionCursor partitionCursor = begun(0);
         partitionCursor.read(0, rows(7, "", ""));
         note(partitionCursor);
-        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, UNORDERED)))
+        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.NONE, 1)))
                 .containsExactly(7L, 8L);
     }
 

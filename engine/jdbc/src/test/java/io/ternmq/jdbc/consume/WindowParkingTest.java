@@ -1,6 +1,5 @@
 package io.ternmq.jdbc.consume;
 
-import static io.ternmq.jdbc.consume.PartitionCursor.UNORDERED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.admin.common.FairPolicy;
@@ -8,6 +7,7 @@ import io.ternmq.fixtures.Seeds;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.window.FairKeys;
 import io.ternmq.protocol.window.ParkedKeys;
 import java.util.ArrayList;
@@ -28,6 +28,8 @@ class WindowParkingTest {
     private final List<String> log = new ArrayList<>();
     private final Map<String, BitSet> unhandled = new HashMap<>();
     private FairKeys fairKeys;
+    private static final int UNORDERED = -1;
+
     private int perKeyMax = 64;
     private long leaseMs = 1_000;
     private byte[] body = {};
@@ -204,7 +206,13 @@ class WindowParkingTest {
         if (refillOffset != ParkedKeys.NONE) {
             cursor.refill(refillOffset, rows(refillOffset, 256), true, nowMs);
         }
-        for (PartitionCursor.Delivery each : cursor.receive(512, nowMs, leaseMs, row -> true, perKeyMax)) {
+        for (PartitionCursor.Delivery each : cursor.receive(
+                512,
+                nowMs,
+                leaseMs,
+                row -> true,
+                perKeyMax == UNORDERED ? Ordering.NONE : Ordering.ALL,
+                Math.abs(perKeyMax))) {
             if (succeeds.test(each.row().orderingGroup())) {
                 BitSet offsets = unhandled.get(each.row().orderingGroup());
                 int offset = (int) each.row().pos();

@@ -7,6 +7,7 @@ import io.ternmq.MembershipListener;
 import io.ternmq.Retry;
 import io.ternmq.StartAt;
 import io.ternmq.engine.MemberOptions;
+import io.ternmq.protocol.receive.Ordering;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -22,7 +23,7 @@ import java.util.stream.Collectors;
  * The configuration of one consumer.
  *
  * @param concurrency the maximum number of concurrent handlers per topic
- * @param ordered whether messages of one ordering group are handled one at a time
+ * @param ordering which messages are handled one at a time
  * @param invisible the lease duration
  * @param interceptors wrap the handlers, the first one outermost
  */
@@ -31,7 +32,7 @@ record ConsumerPlan(
         MemberOptions.Mode mode,
         List<TopicPlan> topics,
         int concurrency,
-        boolean ordered,
+        Ordering ordering,
         Retry retry,
         Duration invisible,
         Options options,
@@ -58,7 +59,7 @@ record ConsumerPlan(
     MemberOptions memberOptions() {
         Map<String, Filter> filters = new LinkedHashMap<>();
         topics.forEach(topic -> filters.put(topic.topic(), topic.filter()));
-        return new MemberOptions(group, mode, filters, ordered, options.lane(), start());
+        return new MemberOptions(group, mode, filters, ordering, options.lane(), start());
     }
 
     Set<String> topicNames() {

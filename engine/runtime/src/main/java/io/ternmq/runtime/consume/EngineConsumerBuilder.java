@@ -12,6 +12,7 @@ import io.ternmq.Retry;
 import io.ternmq.StartAt;
 import io.ternmq.Subscription;
 import io.ternmq.engine.MemberOptions;
+import io.ternmq.protocol.receive.Ordering;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
     private final List<TopicPlan> topics = new ArrayList<>();
     private final List<ConsumeInterceptor> interceptors;
     private int concurrency = CONCURRENCY;
-    private boolean ordered;
+    private Ordering ordering = Ordering.KEYS;
     private boolean broadcast;
     private Retry retry = Retry.classic();
     private Duration invisible = INVISIBLE;
@@ -99,7 +100,13 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
 
     @Override
     public ConsumerBuilder ordered() {
-        ordered = true;
+        ordering = Ordering.ALL;
+        return this;
+    }
+
+    @Override
+    public ConsumerBuilder unordered() {
+        ordering = Ordering.NONE;
         return this;
     }
 
@@ -186,7 +193,7 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
         if (offsets != null && !broadcast) {
             throw new IllegalStateException("offsetsIn() requires broadcast()");
         }
-        if ((broadcast ? 1 : 0) + (ordered ? 1 : 0) + (allocation != null ? 1 : 0) > 1) {
+        if ((broadcast ? 1 : 0) + (ordering == Ordering.ALL ? 1 : 0) + (allocation != null ? 1 : 0) > 1) {
             throw new IllegalStateException("broadcast(), ordered() and allocate() are mutually exclusive");
         }
         if (lane != null && allocation != null) {
@@ -202,7 +209,7 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
                 mode(),
                 List.copyOf(topics),
                 concurrency,
-                ordered,
+                ordering,
                 retry,
                 invisible,
                 new ConsumerPlan.Options(

@@ -7,6 +7,7 @@ import io.ternmq.StartAt;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.MemberOptions;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.read.OpenReceivers;
@@ -24,7 +25,7 @@ public final class EngineReceiverBuilder implements ReceiverBuilder {
     private final String topic;
     private Filter filter = Filter.all();
     private StartAt start = StartAt.EARLIEST;
-    private boolean ordered;
+    private Ordering ordering = Ordering.KEYS;
     private @Nullable String lane;
 
     public EngineReceiverBuilder(
@@ -44,7 +45,13 @@ public final class EngineReceiverBuilder implements ReceiverBuilder {
 
     @Override
     public ReceiverBuilder ordered() {
-        ordered = true;
+        ordering = Ordering.ALL;
+        return this;
+    }
+
+    @Override
+    public ReceiverBuilder unordered() {
+        ordering = Ordering.NONE;
         return this;
     }
 
@@ -66,7 +73,7 @@ public final class EngineReceiverBuilder implements ReceiverBuilder {
     @Override
     public Receiver open() {
         MemberOptions memberOptions = new MemberOptions(
-                group, MemberOptions.Mode.LEASED, Map.of(topic, filter), ordered, Optional.ofNullable(lane), start);
+                group, MemberOptions.Mode.LEASED, Map.of(topic, filter), ordering, Optional.ofNullable(lane), start);
         GroupMember member = Awaiting.get(engine.join(memberOptions, () -> {}));
         return openReceivers.opened(new EngineReceiver(group, engine, member, topic, converters, openReceivers));
     }

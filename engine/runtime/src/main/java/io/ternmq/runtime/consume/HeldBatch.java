@@ -6,6 +6,7 @@ import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.receive.DeliveryMode;
+import io.ternmq.protocol.receive.Ordering;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -70,6 +71,10 @@ final class HeldBatch {
 
     DeliveryMode mode() {
         return mode;
+    }
+
+    boolean isOrdered() {
+        return mode.ordering() != Ordering.NONE;
     }
 
     /** Returns how many calls of a handler the unfinished messages need at least. */

@@ -54,6 +54,11 @@ final class HeldMessage implements GroupMember.AckListener {
         return first.message();
     }
 
+    /** Returns whether later messages may be waiting for this one. */
+    boolean isOrdered() {
+        return batch.isOrdered() && batch.mode().ordering().covers(message().orderingKey());
+    }
+
     HeldBatch batch() {
         return batch;
     }

@@ -2,6 +2,7 @@ package io.ternmq.runtime.consume;
 
 import io.ternmq.Partition;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.receive.Ordering;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -9,7 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The runs of an ordered consumer. A run is the messages of one ordering key in one receive, which one handler
+ * The runs of a consumer that keeps order. A run is the messages of one ordering key in one receive, which one handler
  * processes in sequence. Runs are kept short enough that the prefetch budget covers more keys than there are handlers.
  * Thread-safe.
  */
@@ -52,8 +53,23 @@ final class KeyRuns {
         }
     }
 
-    /** Splits messages into runs, in the order of their first messages. */
-    static List<List<HeldMessage>> split(List<HeldMessage> messages) {
+    /** Joins short runs, so that each result is one batch of several keys, or one key's run of any length. */
+    static List<List<HeldMessage>> pack(List<List<HeldMessage>> runs, int batchSize) {
+        List<List<HeldMessage>> packed = new ArrayList<>();
+        List<HeldMessage> last = null;
+        for (List<HeldMessage> run : runs) {
+            if (last != null && last.size() + run.size() <= batchSize) {
+                last.addAll(run);
+            } else {
+                last = new ArrayList<>(run);
+                packed.add(last);
+            }
+        }
+        return packed;
+    }
+
+    /** Splits messages into runs, in the order of their first messages. One that waits for no other is a run of its own. */
+    static List<List<HeldMessage>> split(List<HeldMessage> messages, Ordering ordering) {
         List<List<HeldMessage>> runs = new ArrayList<>();
         Map<Partition, Map<String, List<HeldMessage>>> byPartition = new HashMap<>();
         @Nullable Partition partition = null;
@@ -64,7 +80,9 @@ final class KeyRuns {
                 partition = message.partition();
                 byKey = byPartition.computeIfAbsent(partition, any -> new HashMap<>());
             }
-            List<HeldMessage> run = byKey.computeIfAbsent(message.orderingKey(), any -> new ArrayList<>());
+            String key = message.orderingKey();
+            List<HeldMessage> run =
+                    ordering.covers(key) ? byKey.computeIfAbsent(key, any -> new ArrayList<>()) : new ArrayList<>(1);
             if (run.isEmpty()) {
                 runs.add(run);
             }

@@ -4,10 +4,13 @@ import io.ternmq.RetryLaterException;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.receive.LeaseExpiry;
+import io.ternmq.protocol.receive.Ordering;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -35,8 +38,8 @@ final class LeaseProcessor {
     }
 
     /**
-     * Handles one worker's messages and settles all their leases. In an ordered group these messages share an ordering
-     * key, so once a message fails, the messages after it are released unhandled.
+     * Handles one worker's messages and settles all their leases. If they take several calls, they share an
+     * ordering key, so once a message fails, the messages after it are released unhandled.
      *
      * @return how many were passed to the handler
      */
@@ -69,9 +72,9 @@ final class LeaseProcessor {
      * counts it against a fair key's concurrency limit. Such leases are renewed until the handler returns.
      */
     private void onTimeout(List<HeldMessage> messages) {
-        boolean keepsLeases = plan.ordered() || messages.get(0).batch().mode().isKeyed();
+        boolean isFair = messages.get(0).batch().mode().isFair();
         overdueCount.incrementAndGet();
-        messages.forEach(message -> message.setOverdue(keepsLeases));
+        messages.forEach(message -> message.setOverdue(isFair || message.isOrdered()));
     }
 
     /** Returns whether all handlers have timed out, and none has returned. */
@@ -125,15 +128,17 @@ final class LeaseProcessor {
         return true;
     }
 
-    /** An ordered handler stops at its first failure, so the messages behind that one are not handled. */
+    /** The messages that wait for a failed one count as not handled. */
     private void settleAfter(Throwable failure, List<HeldMessage> messages) {
-        boolean isStopped = false;
+        Ordering ordering = messages.get(0).batch().mode().ordering();
+        Set<String> stoppedKeys = new HashSet<>();
         for (HeldMessage message : messages) {
+            String key = ordering == Ordering.KEYS ? message.message().orderingKey() : "";
             Optional<Throwable> cause = Failures.of(message.message(), failure);
             if (cause.isPresent()) {
                 failed(message, cause.get());
-                isStopped = plan.ordered();
-            } else if (isStopped) {
+                stoppedKeys.add(key);
+            } else if (ordering.covers(key) && stoppedKeys.contains(key)) {
                 message.release();
             } else {
                 message.ack();

@@ -5,6 +5,7 @@ import io.ternmq.engine.Engine;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.protocol.receive.DeliveryMode;
+import io.ternmq.protocol.receive.Ordering;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.AbstractList;
@@ -238,7 +239,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
     }
 
     private int perKeyMax() {
-        if (!plan.ordered()) {
+        if (plan.ordering() == Ordering.NONE) {
             return 0;
         }
         return budget.hasBytesLeft() ? keyRuns.lengthMax(budget.isFair()) : topic.countMax();
@@ -258,7 +259,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
         if (leases.isEmpty()) {
             ended(open, 0, 0);
         } else {
-            DeliveryMode mode = member.deliveryMode(topic.topic());
+            DeliveryMode mode = modeOf(leases);
             HeldBatch batch = new HeldBatch(engine, member, leases, mode, settlements);
             budget.onReceived(requested, leases.size(), mode.isFair());
             budget.setHasRates(mode.hasRates());
@@ -271,6 +272,16 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
             checkPaceLater();
         }
         receive();
+    }
+
+    private DeliveryMode modeOf(List<LeasedMessage> leases) {
+        DeliveryMode mode = member.deliveryMode(topic.topic());
+        if (plan.ordering() == Ordering.ALL) {
+            return mode.with(Ordering.ALL);
+        }
+        boolean hasNoKeys = mode.ordering() == Ordering.KEYS
+                && leases.stream().allMatch(each -> each.message().orderingKey().isEmpty());
+        return hasNoKeys ? mode.with(Ordering.NONE) : mode;
     }
 
     private void dispatch(List<HeldMessage> messages) {
@@ -296,7 +307,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
         int attemptsMax = plan.retry().attempts();
         for (int i = 0; i < messages.size(); i++) {
             if (messages.get(i).needsIsolation(attemptsMax)) {
-                return plan.ordered() ? firstOfRun(messages, messages.get(i)) : messages.get(i);
+                return messages.get(i).isOrdered() ? firstOfRun(messages, messages.get(i)) : messages.get(i);
             }
         }
         return null;
@@ -382,10 +393,13 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
      * of an ordering key stay in one piece, which a single worker handles sequentially.
      */
     private List<List<HeldMessage>> pieces(List<HeldMessage> messages) {
-        if (plan.ordered()) {
-            return runs(messages);
-        }
         int countMax = topic.countMax();
+        Ordering ordering = messages.isEmpty()
+                ? Ordering.NONE
+                : messages.get(0).batch().mode().ordering();
+        if (ordering != Ordering.NONE) {
+            return ordering == Ordering.KEYS && countMax > 1 ? KeyRuns.pack(runs(messages), countMax) : runs(messages);
+        }
         int pieceCount = (messages.size() + countMax - 1) / countMax;
         return new AbstractList<>() { // a view, so that each piece is created by the worker that handles it
             @Override
@@ -403,7 +417,10 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
     }
 
     private List<List<HeldMessage>> runs(List<HeldMessage> messages) {
-        return member.ordersByKey() ? KeyRuns.split(messages) : List.of(messages);
+        Ordering ordering = messages.get(0).batch().mode().ordering();
+        return ordering == Ordering.KEYS || member.ordersByKey()
+                ? KeyRuns.split(messages, ordering)
+                : List.of(messages);
     }
 
     private void backOff(Throwable failure) {
@@ -513,7 +530,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
             int counted = Math.min(messages.size(), topic.countMax());
             Runnable ended = engine.handling();
             try {
-                if (plan.ordered() || budget.isFair()) { // both need the time that a message takes
+                if (messages.get(0).batch().isOrdered() || budget.isFair()) { // both need the time that a message takes
                     handleRun(messages, counted);
                 } else {
                     int unused = handlers.handle(messages);
@@ -534,7 +551,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
             List<HeldMessage> starting = new ArrayList<>();
             List<HeldMessage> released = new ArrayList<>();
             for (HeldMessage each : piece) {
-                boolean mayStart = (released.isEmpty() || !plan.ordered()) && delayedStarts.tryStart(each, nowNs);
+                boolean mayStart = (released.isEmpty() || !each.isOrdered()) && delayedStarts.tryStart(each, nowNs);
                 (mayStart ? starting : released).add(each);
             }
             release(List.of(released));

@@ -250,7 +250,7 @@ public final class EscapingEngine implements Engine {
         }
         written.put(RETRY_PREFIX + group, RETRY_PREFIX + options.group());
         var stored =
-                new MemberOptions(group, options.mode(), topics, options.ordered(), options.lane(), options.start());
+                new MemberOptions(group, options.mode(), topics, options.ordering(), options.lane(), options.start());
         return map(engine.join(stored, events), member -> new EscapingMember(member, new Spelling(written)));
     }
 

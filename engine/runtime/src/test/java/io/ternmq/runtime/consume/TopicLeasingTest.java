@@ -13,6 +13,7 @@ import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.receive.DeliveryMode;
 import io.ternmq.protocol.receive.LeaseExpiry;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.runtime.StandInEngine;
 import io.ternmq.runtime.message.ContextPropagation;
 import io.ternmq.runtime.message.Converters;
@@ -321,7 +322,7 @@ class TopicLeasingTest {
     @ParameterizedTest
     @CsvSource({"false, false, 0", "true, false, 1", "false, true, 1"})
     void aTimedOutHandlerKeepsItsLeaseOnlyInAnOrderedOrAFairGroup(boolean isOrdered, boolean isFair, int renewals) {
-        member.mode = new DeliveryMode(isOrdered, isFair ? "tenant" : "", false);
+        member.mode = new DeliveryMode(isOrdered ? Ordering.ALL : Ordering.NONE, isFair ? "tenant" : "", false);
         begin(isOrdered, threads::add, Optional.of(Duration.ofSeconds(1)), message -> {
             Runnable renewal = engine.scheduled.remove();
             engine.scheduled.remove().run(); // the timeout
@@ -339,7 +340,7 @@ class TopicLeasingTest {
     @ParameterizedTest
     @CsvSource({"true, 1000, 30", "true, 1001, 1", "false, 1001, 30"})
     void messagesOfAKeyWithARateDoNotStartTogetherAfterAWait(boolean hasRates, long waitMs, int startedCount) {
-        member.mode = new DeliveryMode(false, "tenant", hasRates);
+        member.mode = new DeliveryMode(Ordering.NONE, "tenant", hasRates);
         begin(false, threads::add);
         member.give(30);
         nowNs += Duration.ofMillis(waitMs).toNanos();
@@ -354,7 +355,7 @@ class TopicLeasingTest {
     @CsvSource({"1, 10, 6", "10, 95, 60"})
     void aGroupWithRatesReceivesOnlyForFreeHandlers(int size, int firstCount, int freeCount) {
         batchSize = size;
-        member.mode = new DeliveryMode(false, "tenant", true);
+        member.mode = new DeliveryMode(Ordering.NONE, "tenant", true);
         begin(false, threads::add);
         member.asked.clear();
         member.give(firstCount);
@@ -501,7 +502,7 @@ class TopicLeasingTest {
                 MemberOptions.Mode.LEASED,
                 List.of(topic),
                 16,
-                ordered,
+                ordered ? Ordering.ALL : Ordering.NONE,
                 Retry.classic(),
                 INVISIBLE,
                 options,

@@ -7,6 +7,7 @@ import io.ternmq.Partition;
 import io.ternmq.StartAt;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.runtime.StandInEngine;
 import java.time.Duration;
 import java.util.HashMap;
@@ -25,7 +26,7 @@ class LatestStartTest {
             "billing",
             MemberOptions.Mode.LEASED,
             Map.of("orders", Filter.all()),
-            false,
+            Ordering.NONE,
             Optional.empty(),
             StartAt.LATEST);
 

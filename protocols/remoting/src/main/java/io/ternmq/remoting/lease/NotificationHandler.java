@@ -21,7 +21,7 @@ public final class NotificationHandler implements RemotingHandler {
                 TopicSubscription.parse(topic, TopicSubscription.TYPE_TAG, TopicSubscription.EVERYTHING, 0);
         Receive poll = Receive.of(Profile.REMOTING, group, all)
                 .queueId(request.getInt("queueId"))
-                .ordered(request.getBoolean("order", false))
+                .ordering(PopHandler.ordering(request))
                 .waitMs(request.getLong("pollTime", 0))
                 .lane(LaneFields.lane(request), exchange.connection().remoteAddress());
         exchange.messaging()

@@ -5,6 +5,8 @@ import io.ternmq.node.messaging.Receive;
 import io.ternmq.protocol.batch.BatchCompression;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.message.RecordBatchLayout;
+import io.ternmq.protocol.receive.DeliveryMode;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.remoting.BadFieldException;
 import io.ternmq.protocol.remoting.RankedQueue;
 import io.ternmq.protocol.remoting.RemotingFrame;
@@ -53,7 +55,7 @@ public final class PopHandler implements RemotingHandler {
                 // clock.
                 .waitMs(request.getLong("pollTime", 0))
                 .fromLatest(request.getInt("initMode", 0) == FROM_LATEST)
-                .ordered(isOrdered)
+                .ordering(ordering(request))
                 .perKeyMax(request.getInt("perKeyMax", 0))
                 .attemptId(isOrdered ? attemptId(request) : null)
                 .lane(lane, exchange.connection().remoteAddress());
@@ -77,6 +79,13 @@ public final class PopHandler implements RemotingHandler {
                                 isBulk,
                                 isBatched,
                                 isBulk ? request.getInt(BatchCompression.FIELD, 0) : 0));
+    }
+
+    static Ordering ordering(RemotingFrame request) {
+        if (request.getBoolean("order", false)) {
+            return Ordering.ALL;
+        }
+        return request.getBoolean(DeliveryMode.KEYS_FIELD, false) ? Ordering.KEYS : Ordering.NONE;
     }
 
     private static boolean respondWithRanking(Exchange exchange, Receive pop) {

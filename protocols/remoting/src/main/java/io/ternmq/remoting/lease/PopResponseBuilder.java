@@ -7,6 +7,7 @@ import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.RecordBatchWriter;
 import io.ternmq.protocol.receive.DeliveryMode;
 import io.ternmq.protocol.receive.LeasedMessageSink;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.receive.ReceiveCollector;
 import io.ternmq.protocol.receive.ReceiveOutcome;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
@@ -185,6 +186,7 @@ final class PopResponseBuilder implements ReceiveCollector {
         if (isBulk) {
             response.field("hasRetries", Boolean.toString(offsetFields.hasRetries()));
 
+            response.field(DeliveryMode.KEYS_FIELD, Boolean.toString(end.mode().ordering() != Ordering.NONE));
             if (end.mode().isFair()) {
                 response.field(DeliveryMode.FAIR_FIELD, end.mode().fairHeader());
             }

@@ -164,8 +164,12 @@ final class AnnotatedListener {
             topics.forEach(topic -> settings.add(consumer -> consumer.answer(topic, filter, calls::respond)));
         } else if (batch != 0) {
             require(batch >= 1 && batch <= BATCH_MAX, "batch: " + batch + " (expected: 1 to " + BATCH_MAX + ")");
-            topics.forEach(topic -> settings.add(consumer ->
-                    consumer.onBatch(topic, filter, batch, messages -> calls.handle(messages, annotation.ordered()))));
+            topics.forEach(topic -> settings.add(consumer -> consumer.onBatch(
+                    topic,
+                    filter,
+                    batch,
+                    messages -> calls.handle(
+                            messages, annotation.ordered(), !annotation.unordered() && !annotation.broadcast()))));
         } else {
             topics.forEach(topic -> settings.add(consumer -> consumer.on(topic, filter, calls::handle)));
         }
@@ -193,6 +197,10 @@ final class AnnotatedListener {
         String lane = expressions.text(annotation.lane());
         if (!lane.isEmpty()) {
             settings.add(consumer -> consumer.lane(lane));
+        }
+        require(!annotation.ordered() || !annotation.unordered(), "ordered and unordered (expected: one of them)");
+        if (annotation.unordered()) {
+            settings.add(ConsumerBuilder::unordered);
         }
         if (annotation.ordered()) {
             settings.add(ConsumerBuilder::ordered);

@@ -6,8 +6,11 @@ import io.ternmq.RetryLaterException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Invokes a listener and maps its result or exception to acknowledge, retry or dead-letter. Thread-safe. */
@@ -43,12 +46,13 @@ final class ListenerCalls {
      * is called with the remaining messages. So it is if a {@link PartlyHandledException} has rolled back their work.
      *
      * @param isOrdered whether only the messages before the first failure remain; the consumer releases the others
+     * @param isByKey the same, for each ordering group on its own
      */
-    void handle(List<ReceivedMessage> messages, boolean isOrdered) throws Exception {
+    void handle(List<ReceivedMessage> messages, boolean isOrdered, boolean isByKey) throws Exception {
         Map<String, Throwable> failures = new HashMap<>();
         boolean isSettled = false;
         while (!isSettled) {
-            isSettled = handleRemaining(messages, isOrdered, failures);
+            isSettled = handleRemaining(messages, isOrdered, isByKey, failures);
         }
         if (!failures.isEmpty()) {
             throw new PartlyHandledException(failures);
@@ -56,11 +60,17 @@ final class ListenerCalls {
     }
 
     /** Returns false if more messages have failed, and the work for the others must be repeated. */
-    private boolean handleRemaining(List<ReceivedMessage> messages, boolean isOrdered, Map<String, Throwable> failures)
+    private boolean handleRemaining(
+            List<ReceivedMessage> messages, boolean isOrdered, boolean isByKey, Map<String, Throwable> failures)
             throws Exception {
         List<ReceivedMessage> remaining = new ArrayList<>(messages.size());
         List<Object> elements = new ArrayList<>(messages.size());
+        Set<String> stoppedKeys = new HashSet<>();
         for (ReceivedMessage message : messages) {
+            Optional<String> key = isByKey ? message.orderingGroup() : Optional.empty();
+            if (key.isPresent() && stoppedKeys.contains(key.get())) {
+                continue;
+            }
             try {
                 if (!failures.containsKey(message.id())) {
                     elements.add(method.arguments().batchElement(message));
@@ -69,8 +79,11 @@ final class ListenerCalls {
             } catch (RuntimeException e) {
                 failures.put(message.id(), e);
             }
-            if (isOrdered && failures.containsKey(message.id())) {
-                break;
+            if (failures.containsKey(message.id())) {
+                if (isOrdered) {
+                    break;
+                }
+                key.ifPresent(stoppedKeys::add);
             }
         }
         int failedCount = failures.size();

@@ -21,6 +21,7 @@ import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.OffsetMessageId;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.server.PatientClient;
 import java.io.IOException;
@@ -131,7 +132,7 @@ class ClientBatchesTest {
                     topic,
                     MemberOptions.Mode.LEASED,
                     Map.of(topic, Filter.all()),
-                    false,
+                    Ordering.NONE,
                     Optional.empty(),
                     StartAt.EARLIEST);
             List<StoredMessage> all = new ArrayList<>();
