@@ -190,7 +190,8 @@ class OrderTest {
                     Receiver inLane = mq.receiver("held", "held").lane("blue").open();
                     Receiver unordered = mq.receiver("unordered", "held").unordered().open();
                     Receiver ofGroup = mq.receiver("parallel", "held").open()) {
-                for (String text : List.of("1", "2")) {
+                assertThat(inLane.receive(1, PATIENCE, Duration.ZERO)).isEmpty(); // opens the lane
+for (String text : List.of("1", "2")) {
                     mq.send(Message.to("held").orderingGroup("a").body(text));
                     mq.send(Message.to("held").orderingGroup("b").lane("blue").body(text));
                 }

@@ -109,7 +109,8 @@ final class HttpContract {
                         dynamicTest("the audit log cannot be deleted", this::auditLogIsKept),
                         dynamicTest("a keyed job is replaced, skipped and cancelled", this::keyedJobs),
                         dynamicTest("a retried delayed send is stored once", this::retriedDelayedSends),
-                        dynamicTest("an ordered group gets one key's messages in order", this::orderedGroup),
+                        dynamicTest("an ordered group gets one key's messages in order", () -> inOrder("steps", "{\"ordered\":true}")),
+dynamicTest("any group gets one key's messages in order", () -> inOrder("keyed-steps", "{}")),
                         dynamicTest("a lease ends by extension, expiry or a nack", this::leases),
                         dynamicTest("sends to topics in turn fill all partitions", this::allPartitions),
                         dynamicTest("a consumer is a member of its group", this::consumersAreMembers),
@@ -362,19 +363,19 @@ final class HttpContract {
         assertThat(api.text("GET", "audit?text=audited", "")).contains("audited");
     }
 
-    private void orderedGroup() throws Exception {
-        topic("steps", 4);
-        api.text("PUT", "groups/steps", "{\"ordered\":true}");
+    private void inOrder(String name, String settings) throws Exception {
+        topic(name, 4);
+        api.text("PUT", "groups/" + name, settings);
         for (int i = 0; i < 3; i++) {
-            api.text("POST", "topics/steps/messages?ordering-key=one", "{\"body\":" + i + "}");
+            api.text("POST", "topics/" + name + "/messages?ordering-key=one", "{\"body\":" + i + "}");
         }
-        JsonNode first = take("steps").get(0);
-        assertThat(api.json("POST", "groups/steps/take?topic=steps", "").get("items"))
+        JsonNode first = take(name).get(0);
+        assertThat(api.json("POST", "groups/" + name + "/take?topic=" + name, "").get("items"))
                 .isEmpty();
         api.text("POST", "leases/" + first.get("lease").asText() + "/give-back?delay=200ms", "");
         List<String> bodies = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            JsonNode taken = take("steps").get(0);
+            JsonNode taken = take(name).get(0);
             bodies.add(taken.at("/message/body").asText());
             api.text("POST", "leases/" + taken.get("lease").asText() + "/acknowledge", "{}");
         }

@@ -1,5 +1,7 @@
 package io.ternmq.server.kafka;
 
+import io.ternmq.Lease;
+import io.ternmq.Receiver;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -277,6 +279,32 @@ class ClientBatchesTest {
             repeatUntil(() -> all.addAll(reader.read(step, POLL)) && all.size() >= count);
         }
         return all;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"lz4, true", "none, true", "lz4, false"})
+    void theKeyOfAKafkaRecordInABatchIsItsOrderingKey(String codec, boolean hasKeys) {
+        try (TernMQ mq = PatientClient.open(server.url());
+                var producer = server.producer("compression.type=" + codec, "linger.ms=10000")) {
+            mq.admin().putTopic(topic, 1);
+            for (int i = 0; i < COUNT; i++) {
+                byte[] key = hasKeys && i >= COUNT / 2 ? new byte[] {'k'} : null;
+                var unused = producer.send(new ProducerRecord<>(topic, key, new byte[] {(byte) i}));
+            }
+            producer.flush();
+
+            try (Receiver receiver = mq.receiver(topic, topic).open()) {
+                List<Lease> held = new ArrayList<>();
+                int expected = hasKeys ? COUNT / 2 + 1 : COUNT;
+                repeatUntil(() -> {
+                    held.addAll(receiver.receive(COUNT, PATIENCE, POLL));
+                    return held.size() >= expected;
+                });
+
+                assertThat(held).hasSize(expected).allMatch(lease -> lease.message().attempt() == 1);
+                assertThat(receiver.receive(COUNT, PATIENCE, POLL)).isEmpty();
+            }
+        }
     }
 
     private List<ReceivedMessage> lease(TernMQ mq) {
