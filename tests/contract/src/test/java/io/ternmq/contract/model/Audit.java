@@ -127,7 +127,8 @@ final class Audit extends Part {
 
     private void checkReceivers(TernMQ mq) {
         List<Receiver> receivers = usedTopics()
-                .map(topic -> mq.receiver("audit-" + run.group, topic).open())
+                .map(topic ->
+                        mq.receiver("audit-" + run.group, topic).unordered().open())
                 .toList();
         Set<String> received = new HashSet<>();
         awaitAll("another group", false, () -> {

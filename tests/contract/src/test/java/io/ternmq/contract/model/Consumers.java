@@ -29,11 +29,13 @@ import io.ternmq.contract.Target;
 import io.ternmq.contract.model.QueueModel.Member;
 import io.ternmq.contract.model.QueueModel.Mode;
 import io.ternmq.contract.model.QueueModel.Outcome;
+import io.ternmq.runtime.message.EngineReceivedMessage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -305,6 +307,7 @@ final class Consumers extends Part implements AutoCloseable {
         boolean isBlocked = false;
         for (Lease lease : leases) {
             Item item = items.identify(lease.message());
+            item.hasOrderingKey = lease.message().orderingGroup().isPresent();
             tenants.onStart(item);
             Outcome outcome = isBlocked ? Outcome.RETRY : model.begin(member, item);
             model.end(member, item, outcome);
@@ -326,8 +329,14 @@ final class Consumers extends Part implements AutoCloseable {
         if (!model.isDead(member)) {
             batch.forEach(message -> tenants.onStart(items.identify(message)));
         }
+        Set<String> failedKeys = new HashSet<>();
         for (ReceivedMessage message : batch) {
+            String key = ((EngineReceivedMessage) message).stored().orderingKey();
+            if (mode == Mode.LEASES && !key.isEmpty() && failedKeys.contains(key)) {
+                continue;
+            }
             Item item = items.identify(message);
+            item.hasOrderingKey = message.orderingGroup().isPresent();
             Outcome outcome = model.begin(member, item);
             gate.await();
             model.end(member, item, outcome);
@@ -336,6 +345,7 @@ final class Consumers extends Part implements AutoCloseable {
                 throw new RetryLaterException(RETRY_DELAY);
             }
             if (outcome != Outcome.ACKNOWLEDGE) {
+                failedKeys.add(key);
                 failures.put(
                         message.id(),
                         outcome == Outcome.DEAD_LETTER

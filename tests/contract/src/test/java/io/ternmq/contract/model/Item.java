@@ -45,6 +45,10 @@ final class Item {
     final List<Member> handlers = new ArrayList<>();
     State state = State.HIDDEN;
     String path = QueueModel.UNORDERED;
+
+    /** Whether it has arrived with its ordering key, which not every protocol can send. */
+    volatile boolean hasOrderingKey;
+
     long rank;
     boolean isExpired;
     boolean isInTopic;

@@ -266,7 +266,7 @@ final class QueueModel {
         check(!member.lane.isEmpty() || item.hasFailed || !members.contains(item.laneKeeper), "left its lane: " + item);
         checkTenant(item);
         for (Item other : items.values()) {
-            if (isOrdered
+            if ((isOrdered || (mode == Mode.LEASES && sharesOrderingKey(item, other)))
                     && other != item
                     && other.topic.equals(item.topic)
                     && other.tenant.equals(item.tenant)
@@ -285,6 +285,13 @@ final class QueueModel {
             return Outcome.DEAD_LETTER;
         }
         return item.state == State.VISIBLE && !item.failures.isEmpty() ? item.failures.remove() : Outcome.ACKNOWLEDGE;
+    }
+
+    private static boolean sharesOrderingKey(Item item, Item other) {
+        return item.hasOrderingKey
+                && (other.hasOrderingKey || other.path.equals(DIRECT))
+                && item.message.orderingGroup().isPresent()
+                && item.message.orderingGroup().equals(other.message.orderingGroup());
     }
 
     synchronized void end(Member member, Item item, Outcome outcome) {
@@ -308,8 +315,9 @@ final class QueueModel {
     synchronized List<Item> owed(Set<String> slowTenants) {
         List<Item> visible = in(State.VISIBLE);
         Set<String> blockedTopics = visible.stream()
-                .filter(item ->
-                        isOrdered && !hasActiveMember(item) && paused.stream().anyMatch(member -> member.wants(item)))
+                .filter(item -> (isOrdered || item.message.orderingGroup().isPresent())
+                        && !hasActiveMember(item)
+                        && paused.stream().anyMatch(member -> member.wants(item)))
                 .map(item -> item.topic)
                 .collect(Collectors.toSet());
         if (mode == Mode.OFFSETS && !paused.isEmpty()) {
