@@ -66,7 +66,7 @@ import picocli.CommandLine.Parameters;
                     + " --json prints topic, qos, retained, properties and body."
         },
         footer = {
-            "  tern sub orders --group billing --from earliest",
+            "  tern sub orders --group billing",
             "  tern sub orders --group audit --tag 'paid || refunded' --json",
             "  tern sub orders --group billing --count 10 --wait 5",
             "  tern sub 'sensors/+/temp' --qos 1 --retain",
@@ -101,8 +101,8 @@ final class SubCommand extends QueueCommand {
     @Option(
             names = "--from",
             paramLabel = "earliest|latest",
-            description = "start position of a new group (default: ${DEFAULT-VALUE})")
-    private String from = "latest";
+            description = "start position of a new group (default: earliest), or without a group (default: latest)")
+    private @Nullable String from;
 
     @Option(names = "--count", paramLabel = "N", description = "exit after N messages")
     private long countMax;
@@ -381,6 +381,9 @@ final class SubCommand extends QueueCommand {
     }
 
     private StartAt startAt() {
+        if (from == null) {
+            return group == null ? StartAt.LATEST : StartAt.EARLIEST;
+        }
         return switch (from) {
             case "earliest" -> StartAt.EARLIEST;
             case "latest" -> StartAt.LATEST;
