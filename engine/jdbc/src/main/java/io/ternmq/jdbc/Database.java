@@ -106,6 +106,7 @@ record Database(
             return address instanceof DatabaseAddress.OfUrl ? configured : configured.in(home);
         };
         try (BorrowedConnection borrowed = source.open()) {
+            setup.inspectSettings(borrowed.connection(), dialect);
             long timeMs = dialect.number(borrowed.connection(), "SELECT $now").orElseThrow();
             return new Database(
                     source,

@@ -2,16 +2,26 @@ package io.ternmq.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Health;
+import io.ternmq.Message;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
 import io.ternmq.UnsupportedException;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.jdbc.sql.Statements;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What the queue says about a database that it cannot rely on. */
 class DatabaseSetupTest {
@@ -25,18 +35,50 @@ class DatabaseSetupTest {
                 .toList();
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "PGBOUNCER"})
     @Tag("slow")
-    void postgresqlWithoutSynchronousCommitsIsNamed() {
-        try (DatabaseServer database = DatabaseServer.durable(DatabaseKind.POSTGRESQL);
-                TernMQ durable = TernMQ.open(database.url());
-                TernMQ asynchronous = TernMQ.open(database.url() + "&options=-c%20synchronous_commit=off")) {
-            assertThat(details(durable, NO_FSYNC)).isEmpty();
-            assertThat(details(asynchronous, NO_FSYNC))
-                    .singleElement()
-                    .asString()
-                    .contains("synchronous_commit: off");
+    void everyWriteTurnsSynchronousCommitsOn(DatabaseKind kind) throws SQLException {
+        try (DatabaseServer database = DatabaseServer.own(kind)) {
+            String url = database.url();
+            TernMQ.open(url).close();
+            database.execute("ALTER SYSTEM SET synchronous_commit = off", "SELECT pg_reload_conf()", """
+                    CREATE TABLE late (name TEXT);
+                    CREATE FUNCTION note_late() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+                      INSERT INTO late SELECT TG_TABLE_NAME WHERE current_setting('synchronous_commit') = 'off';
+                      RETURN NULL;
+                    END $$;
+                    DO $$ DECLARE t TEXT; BEGIN
+                      FOR t IN SELECT tablename FROM pg_tables WHERE tablename LIKE 'tern%' LOOP
+                        EXECUTE format('CREATE TRIGGER late AFTER INSERT OR UPDATE OR DELETE ON %I'
+                          || ' FOR EACH ROW EXECUTE FUNCTION note_late()', t);
+                      END LOOP;
+                    END $$""");
+            List<String> handled = new CopyOnWriteArrayList<>();
+
+            try (Connection own = DriverManager.getConnection(url)) {
+                await().until(() -> column(own, "SHOW synchronous_commit").contains("off"));
+                try (TernMQ mq = TernMQ.open(url)) {
+                    mq.consumer("billing")
+                            .on("orders", order -> handled.add(order.text()))
+                            .start();
+                    mq.send(Message.to("orders").body("plain"));
+                    mq.send(Message.to("orders").body("delayed").delay(Duration.ofMillis(100)));
+                    own.setAutoCommit(false);
+                    mq.joining(own).send(Message.to("orders").body("joined"));
+                    own.commit();
+                    await().atMost(Duration.ofMinutes(1)).until(() -> handled.size() == 3);
+                    assertThat(details(mq, NO_FSYNC)).noneMatch(detail -> detail.contains("synchronous_commit"));
+                }
+
+                assertThat(column(own, "SELECT name FROM late")).isEmpty();
+                assertThat(column(own, "SHOW synchronous_commit")).containsExactly("off");
+            }
         }
+    }
+
+    private static List<String> column(Connection connection, String select) throws SQLException {
+        return Statements.rows(connection, select, row -> row.getString(1));
     }
 
     @Test

@@ -195,6 +195,10 @@ public final class WaitingMessages {
 
     /** Returns the keys of the new rows. */
     List<Long> insert(Connection connection, List<Row> batch) throws SQLException {
+        return dialect.durably(connection, open -> insertRows(open, batch));
+    }
+
+    private List<Long> insertRows(Connection connection, List<Row> batch) throws SQLException {
         BulkRows<Row> rows = bulk(batch);
         String sql = dialect.sql(INSERT + rows.source(dialect));
         try (PreparedStatement statement = connection.prepareStatement(sql, new String[] {"seq"})) {

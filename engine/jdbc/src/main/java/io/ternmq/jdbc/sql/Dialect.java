@@ -79,7 +79,10 @@ public interface Dialect extends Statements {
      */
     default void checkServer(Connection connection) throws SQLException {}
 
-    /** Returns the setting with which the server acknowledges a commit before its fsync, and the value to use instead. */
+    /**
+     * Returns the setting with which the server acknowledges a commit before its fsync, and the value to use instead. A
+     * setting that a client can override is not returned, but overridden from now on.
+     */
     Optional<String> settingWithoutFsync(Connection connection) throws SQLException;
 
     /** Returns the largest sum of {@link NewMessage#encodedBytesMax} that is guaranteed to fit in one statement. */

@@ -23,6 +23,7 @@ public final class PostgresDialect implements Dialect {
     private final String prefix;
     private final int version;
     private final ReadRouting routing;
+    private final SynchronousCommit commits;
 
     /** @param version the schema version; version 1 has no checkpoint tables */
     public PostgresDialect(String prefix, int version) {
@@ -30,6 +31,11 @@ public final class PostgresDialect implements Dialect {
     }
 
     public PostgresDialect(String prefix, int version, ReadRouting routing) {
+        this(prefix, version, routing, new SynchronousCommit());
+    }
+
+    private PostgresDialect(String prefix, int version, ReadRouting routing, SynchronousCommit commits) {
+        this.commits = commits;
         this.routing = routing;
         this.prefix = prefix;
         this.version = version;
@@ -47,7 +53,7 @@ public final class PostgresDialect implements Dialect {
 
     @Override
     public Dialect qualifiedBy(String schema) {
-        return new PostgresDialect('"' + schema.replace("\"", "\"\"") + "\"." + prefix, version, routing);
+        return new PostgresDialect('"' + schema.replace("\"", "\"\"") + "\"." + prefix, version, routing, commits);
     }
 
     @Override
@@ -67,7 +73,14 @@ public final class PostgresDialect implements Dialect {
     public <T> List<T> query(Connection connection, String text, RowReader<T> reader, Object... values)
             throws SQLException {
         String select = hinted(connection, text);
-        return routing.onPrimary(connection, open -> Statements.rows(open, select, reader, values));
+        // A query may call a function that writes.
+        return durably(
+                connection, within -> routing.onPrimary(within, open -> Statements.rows(open, select, reader, values)));
+    }
+
+    @Override
+    public <T> T durably(Connection connection, Session.Work<T> write) throws SQLException {
+        return commits.run(connection, write);
     }
 
     /** Druid's SQL firewall, which sees the statements in the application's transactions, rejects comments. */
@@ -77,8 +90,8 @@ public final class PostgresDialect implements Dialect {
 
     @Override
     public Optional<String> settingWithoutFsync(Connection connection) throws SQLException {
-        String select = "SELECT name || ': off (expected: on)' FROM (VALUES ('fsync'), ('synchronous_commit')) s (name)"
-                + " WHERE current_setting(name) = 'off' ORDER BY name";
+        commits.inspect(connection);
+        String select = "SELECT 'fsync: off (expected: on)' WHERE current_setting('fsync') = 'off'";
         return first(connection, select, row -> row.getString(1));
     }
 
@@ -89,7 +102,7 @@ public final class PostgresDialect implements Dialect {
     @Override
     public <T> List<T> queryByIndex(Connection connection, String text, RowReader<T> reader, Object... values)
             throws SQLException {
-        return scanIndex(connection, text, false, reader, values);
+        return durably(connection, open -> scanIndex(open, text, false, reader, values));
     }
 
     /** As text, a body has twice its size, and decoding it is the largest cost of reading it. */

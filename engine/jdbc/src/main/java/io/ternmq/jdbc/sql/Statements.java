@@ -42,10 +42,19 @@ public interface Statements {
 
     /** Returns the number of rows that matched. */
     default int update(Connection connection, String text, Object... values) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql(text))) {
-            bind(statement, values);
-            return statement.executeUpdate();
-        }
+        return durably(connection, open -> {
+            try (PreparedStatement statement = open.prepareStatement(sql(text))) {
+                bind(statement, values);
+                return statement.executeUpdate();
+            }
+        });
+    }
+
+    /**
+     * Runs a write so that its commit waits for the disk, as far as a client can ensure that. The other methods do so.
+     */
+    default <T> T durably(Connection connection, Session.Work<T> write) throws SQLException {
+        return write.run(connection);
     }
 
     /** Runs an {@code INSERT INTO} statement that ignores duplicate keys, and returns whether it inserted a row. */
