@@ -1,9 +1,5 @@
 package io.ternmq.spring.cloud;
 
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.cloud.function.context.FunctionCatalog;
 import org.springframework.cloud.function.context.catalog.SimpleFunctionRegistry.FunctionInvocationWrapper;
@@ -20,10 +16,7 @@ final class AckModes {
     /** Spring Cloud Stream's name for the application's context, in a binder's context that is not its child. */
     private static final String OUTER_CONTEXT = "outerContext";
 
-    private static final Logger LOG = LoggerFactory.getLogger(AckModes.class);
-
     private final ApplicationContext context;
-    private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
     AckModes(ApplicationContext context) {
         this.context = context;
@@ -36,13 +29,7 @@ final class AckModes {
         if (value.equalsIgnoreCase("manual")) {
             return AckMode.MANUAL;
         }
-        if (value.isEmpty() && isReactive(binding) && warned.add(binding)) {
-            LOG.warn(
-                    "{} is not set, so this reactive function's messages are acknowledged before they are processed,"
-                            + " and a failure or a crash loses them. Set it to manual, or to auto to accept that.",
-                    property);
-        }
-        if (value.isEmpty() || value.equalsIgnoreCase("auto")) {
+        if (value.isEmpty() ? !isReactive(binding) : value.equalsIgnoreCase("auto")) {
             return AckMode.AUTO;
         }
         throw new IllegalArgumentException(property + ": '" + value + "' (expected: manual, if the function calls each"

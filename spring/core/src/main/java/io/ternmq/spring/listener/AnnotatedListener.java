@@ -8,6 +8,7 @@ import io.ternmq.TernMQ;
 import io.ternmq.spring.TernListener;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -16,9 +17,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.springframework.util.ClassUtils;
 
 /** A parsed and validated {@link TernListener} annotation. */
 final class AnnotatedListener {
@@ -26,11 +24,9 @@ final class AnnotatedListener {
     /** The limit of {@link ConsumerBuilder#onBatch}. */
     private static final int BATCH_MAX = 1_000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(AnnotatedListener.class);
-
     /**
      * Matches a comma or a single vertical bar. Both are legal in a tag, but usually the author meant the {@code ||}
-     * separator.
+     * separator, and the listener would skip every message.
      */
     private static final Pattern OTHER_SEPARATOR = Pattern.compile(",|(?<!\\|)\\|(?!\\|)");
 
@@ -86,19 +82,20 @@ final class AnnotatedListener {
     }
 
     /** Listeners that name no group usually expect all messages, but share the application's default group. */
-    void warnIfCompeting(AnnotatedListener other) {
+    void requireNotCompeting(AnnotatedListener other) {
         if (competesInDefaultGroup()
                 && other.competesInDefaultGroup()
                 && definition.connection().equals(other.definition.connection())
-                && definition.topics().equals(other.definition.topics())
+                && !Collections.disjoint(definition.topics(), other.definition.topics())
                 && expressions.text(annotation.lane()).equals(other.expressions.text(other.annotation.lane()))) {
-            LOG.warn(
-                    "The listeners '{}' and '{}' share the default group '{}', so only one of them gets each message"
-                            + " of {}. Give each its own group, or name the same group in both to divide the messages.",
-                    other.definition.id(),
-                    definition.id(),
-                    definition.group(),
-                    topics);
+            throw new InvalidListenerException(
+                    declared,
+                    new IllegalArgumentException("no group, like the listener '"
+                            + other.definition.id() + "' of " + other.topics
+                            + ", so each message would reach only one of them in the group '"
+                            + definition.group()
+                            + "' (expected: a group of its own for each, or the same group named"
+                            + " in both to divide the messages)"));
         }
     }
 
@@ -137,13 +134,11 @@ final class AnnotatedListener {
         if (!sql.isEmpty()) {
             return Filter.sql(sql);
         }
-        if (OTHER_SEPARATOR.matcher(tags).find()) {
-            LOG.warn(
-                    "{}: the tags '{}' count as one tag unless separated by ||; messages with other tags are "
-                            + "skipped",
-                    ClassUtils.getQualifiedMethodName(declared),
-                    tags);
-        }
+        require(
+                !OTHER_SEPARATOR.matcher(tags).find(),
+                "tags: '" + tags
+                        + "' (expected: tags separated by ||; for one tag with such a character, sql = \"TAGS = '"
+                        + tags + "'\")");
         return tags.isEmpty() ? Filter.all() : new Filter(Filter.Kind.TAG, tags);
     }
 

@@ -41,7 +41,7 @@ final class ListenerMethods {
 
     /** @throws IllegalArgumentException if the method's signature is not supported */
     ListenerMethod of(Object bean, String beanName, Method method, boolean isBatch) {
-        RollbackRules.warnIfMissing(beans, AopProxyUtils.ultimateTargetClass(bean), method);
+        RollbackRules.require(beans, AopProxyUtils.ultimateTargetClass(bean), method);
         ListenerTypes types = new ListenerTypes(beanType(bean, beanName, method), method);
         KotlinFunction kotlin = kotlinFunction(AopUtils.selectInvocableMethod(method, bean.getClass()));
         return new ListenerMethod(

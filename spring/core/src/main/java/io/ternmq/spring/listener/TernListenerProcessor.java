@@ -136,8 +136,9 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
                             new Expressions(factory(), method),
                             registry.defaults()));
             annotated.forEach(listener::requireSameFairness);
+            annotated.forEach(listener::requireNotCompeting);
             registry.register(listener.definition(), () -> start(registry, listener));
-            annotated.forEach(listener::warnIfCompeting);
+
             annotated.add(listener);
             registered.add(listener.definition());
         });

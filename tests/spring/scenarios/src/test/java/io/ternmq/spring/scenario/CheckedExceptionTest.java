@@ -1,36 +1,39 @@
 package io.ternmq.spring.scenario;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ternmq.spring.TernDeadLetterHandler;
 import io.ternmq.spring.TernListener;
 import io.ternmq.spring.boot.TernMQAutoConfiguration;
 import java.io.IOException;
-import java.util.List;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Import;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.RollbackOn;
 import org.springframework.transaction.annotation.Transactional;
 
 /** By default, Spring commits the transaction of a listener that fails with a checked exception. */
-@ExtendWith(OutputCaptureExtension.class)
 class CheckedExceptionTest {
-    private static final Pattern WARNING = Pattern.compile("Billing\\.(\\w+) .*rollbackFor = Exception.class");
+    @Transactional
+    static class Commits {
+        @TernListener(topics = "orders", group = "checked")
+        void checked(String order) throws IOException {}
+    }
+
+    @Transactional
+    static class CommitsDeadLetters {
+        @TernDeadLetterHandler(groups = "checked")
+        void deadLetter(String order) throws Exception {}
+    }
 
     @Transactional
     static class Billing {
-
-        @TernListener(topics = "orders", group = "checked")
-        void checked(String order) throws IOException {}
-
         @TernListener(topics = "orders", group = "unchecked")
         void unchecked(String order) throws IllegalStateException {}
 
@@ -45,9 +48,6 @@ class CheckedExceptionTest {
         @Transactional(readOnly = true)
         @TernListener(topics = "orders", group = "reads")
         void reads(String order) throws IOException {}
-
-        @TernDeadLetterHandler(groups = "checked")
-        void deadLetter(String order) throws Exception {}
     }
 
     @SpringBootConfiguration
@@ -62,22 +62,22 @@ class CheckedExceptionTest {
     @Import(Billing.class)
     static class GlobalRollback {}
 
-    @Test
-    void startupWarnsOfMethodsWithACheckedExceptionAndNoRollbackRule(CapturedOutput log) {
-        assertThat(warnedMethods(Defaults.class, log)).containsExactlyInAnyOrder("checked", "deadLetter");
+    @ParameterizedTest
+    @ValueSource(classes = {Commits.class, CommitsDeadLetters.class})
+    void aCheckedExceptionWithoutARollbackRuleFailsTheStart(Class<?> listener) {
+        assertThatThrownBy(() -> start(Defaults.class, listener))
+                .hasMessageContainingAll(listener.getName(), "rollbackFor = Exception.class");
     }
 
     @Test
-    void aGlobalRollbackRuleCounts(CapturedOutput log) {
-        assertThat(warnedMethods(GlobalRollback.class, log)).isEmpty();
+    void anyRollbackRuleCounts() {
+        assertThatCode(() -> start(Defaults.class)).doesNotThrowAnyException();
+        assertThatCode(() -> start(GlobalRollback.class, Commits.class)).doesNotThrowAnyException();
     }
 
-    private static List<String> warnedMethods(Class<?> application, CapturedOutput log) {
-        SpringApplication.run(application, "--ternmq.address=mem:", "--spring.main.web-application-type=none")
+    private static void start(Class<?>... sources) {
+        SpringApplication.run(
+                        sources, new String[] {"--ternmq.address=mem:", "--spring.main.web-application-type=none"})
                 .close();
-        return WARNING.matcher(log.getAll())
-                .results()
-                .map(warning -> warning.group(1))
-                .toList();
     }
 }

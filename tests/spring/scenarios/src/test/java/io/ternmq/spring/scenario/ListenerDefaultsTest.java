@@ -1,6 +1,7 @@
 package io.ternmq.spring.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Message;
@@ -11,16 +12,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** The settings in {@code ternmq.consumer} apply to every listener, whatever its kind. */
-@ExtendWith(OutputCaptureExtension.class)
 class ListenerDefaultsTest {
 
     @ImportAutoConfiguration(TernMQAutoConfiguration.class)
@@ -35,7 +32,7 @@ class ListenerDefaultsTest {
         @TernListener(topics = "orders", id = "bill")
         void bill(String order) {}
 
-        @TernListener(topics = "orders", id = "ship")
+        @TernListener(topics = "${shipped:parcels}, returns", id = "ship")
         void ship(String order) {}
 
         @TernListener(topics = "mails")
@@ -62,13 +59,9 @@ class ListenerDefaultsTest {
     }
 
     @Test
-    void twoListenersOfOneTopicInTheDefaultGroupCauseAWarning(CapturedOutput log) {
-        start("--ternmq.consumer.auto-startup=false").close();
-
-        assertThat(log.getAll().lines().filter(line -> line.contains("only one of them")))
-                .singleElement()
-                .asString()
-                .contains("WARN", "'bill'", "'ship'", "'shop'", "[orders]");
+    void twoListenersOfOneTopicInTheDefaultGroupFailTheStart() {
+        assertThatThrownBy(() -> start("--shipped=orders").close())
+                .hasMessageContainingAll("bill", "ship", "'shop'", "a group of its own");
     }
 
     private static ConfigurableApplicationContext start(String setting) {

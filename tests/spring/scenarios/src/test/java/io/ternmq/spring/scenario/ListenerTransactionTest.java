@@ -171,8 +171,18 @@ class ListenerTransactionTest {
 
         @Transactional
         @TernListener(topics = "checked", group = "checked")
-        public void checked(ReceivedMessage message) throws IOException {
-            work.saveOnceAndFailAtFirst(message);
+        public void checked(ReceivedMessage message) {
+            this.<RuntimeException>failUndeclared(message);
+        }
+
+        /** Throws a checked exception without declaring it, as Kotlin does. */
+        @SuppressWarnings("unchecked")
+        private <E extends Exception> void failUndeclared(ReceivedMessage message) throws E {
+            try {
+                work.saveOnceAndFailAtFirst(message);
+            } catch (IOException e) {
+                throw (E) e;
+            }
         }
 
         @TernListener(topics = "template", group = "template")

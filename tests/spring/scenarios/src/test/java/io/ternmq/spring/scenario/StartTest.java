@@ -136,23 +136,13 @@ class StartTest {
                 .hasMessageContaining("the dead letters of 'small' already go to " + StartTest.class.getName());
     }
 
-    @Test
-    void tagsWithACommaBetweenThemAreWarnedOf(CapturedOutput output) {
-        SpringApplication.run(
-                        Mistaken.class,
-                        "--spring.main.web-application-type=none",
-                        "--ternmq.address=mem:",
-                        "--tags=paid, refunded")
-                .close();
-        assertThat(output).contains("the tags 'paid, refunded' count as one tag");
-    }
-
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
                 "topic=or ders | topic: 'or ders' (expected: letters",
                 "group=#{'g'.repeat(1018)} | group: a name of 1018 characters",
+                "tags=paid, refunded | tags: 'paid, refunded' (expected: tags separated by",
                 "sql=price >> 5 | filter: SQL92 expression: '>' at 8",
                 "batch=5000 | batch: 5000 (expected: 1 to 1000)",
                 "executor=pool | executor: 'pool' (expected: the name of a bean of type Executor)",
