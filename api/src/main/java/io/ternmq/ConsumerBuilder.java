@@ -11,9 +11,9 @@ import java.util.concurrent.Executor;
  * filter for a topic. Those of different instances may differ, as in a rolling deployment: a message is skipped only if
  * no running member wants it.
  *
- * <p>The messages of each {@linkplain Message#orderingGroup ordering group} are handled one after the other, in the order
- * of their sends, and a failing one blocks its group until it succeeds or is dead-lettered. The key of a Kafka record or of
- * a keyed job counts as its ordering group. All other messages are handled in parallel.
+ * <p>The messages of each {@linkplain Message#orderingGroup ordering group} are handled one after the other, in the
+ * order of their sends, and a failing one blocks its group until it succeeds or is dead-lettered. The key of a Kafka
+ * record or of a keyed job counts as its ordering group. All other messages are handled in parallel.
  */
 public interface ConsumerBuilder {
 
@@ -87,9 +87,9 @@ public interface ConsumerBuilder {
     ConsumerBuilder executor(Executor executor);
 
     /**
-     * Also keeps the order of messages without an ordering group. They are consumed sequentially within their partition,
-     * which keeps those with the same first {@linkplain Message#key key} in order. A failing one blocks the others without
-     * an ordering group.
+     * Also keeps the order of messages without an ordering group. They are consumed sequentially within their
+     * partition, which keeps those with the same first {@linkplain Message#key key} in order. A failing one blocks the
+     * others without an ordering group.
      *
      * @return this builder
      */

@@ -2,6 +2,7 @@ package io.ternmq;
 
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
@@ -57,6 +58,28 @@ public interface TernMQ extends Producer, AutoCloseable {
      *     the resource
      */
     Producer joining(Object resource);
+
+    /**
+     * Returns whether {@link #joining} can use the resource's open transaction, because the queue or its outbox is in
+     * that database. Call it on the transaction's thread.
+     *
+     * @param resource as for {@link #joining}
+     * @return false also if the resource has no open transaction
+     * @throws TernMQException if the database fails, or an outbox that opens on demand cannot be opened
+     */
+    default boolean canJoin(Object resource) {
+        return false;
+    }
+
+    /**
+     * Returns a producer that stores each message in the {@linkplain TernMQBuilder#outbox outbox}, in a transaction of
+     * its own. Its sends block, and succeed while the server is down.
+     *
+     * @return empty if this instance has no outbox
+     */
+    default Optional<Producer> outboxProducer() {
+        return Optional.empty();
+    }
 
     /**
      * Makes a handler idempotent. Call this method at the start of the transaction that processes the message, and

@@ -13,6 +13,7 @@ import io.ternmq.client.oauth.BearerToken;
 import io.ternmq.client.offset.OffsetClient;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.route.ServerClock;
 import io.ternmq.client.route.ServerList;
 import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.ConnectionLimits;
@@ -83,7 +84,12 @@ public final class CliConnection implements AutoCloseable {
         this.connections = new Connections(settings(options), options.nanoClock());
         var nameServers = new NameServers(connections, options.nameServers());
         this.brokers = new Brokers(nameServers, connections, options.timeoutMs());
-        this.routeCache = new RouteCache(nameServers, connections, options.nanoClock(), options.timeoutMs());
+        this.routeCache = new RouteCache(
+                nameServers,
+                connections,
+                options.nanoClock(),
+                new ServerClock(System::currentTimeMillis),
+                options.timeoutMs());
         var offsetClient = new OffsetClient(routeCache, options.timeoutMs());
 
         this.admin = new RemotingAdmin(nameServers, connections, routeCache, offsetClient, options.timeoutMs());

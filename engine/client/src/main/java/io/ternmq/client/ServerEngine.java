@@ -25,6 +25,7 @@ import io.ternmq.client.offset.ValidatedReads;
 import io.ternmq.client.reply.Replies;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.route.ServerClock;
 import io.ternmq.client.route.ServerList;
 import io.ternmq.client.send.RecallClient;
 import io.ternmq.client.send.SendClient;
@@ -82,6 +83,7 @@ final class ServerEngine implements Engine {
     private static final long ADMIN_TIMEOUT_MS_MIN = 30_000;
 
     private final EpochClock clock;
+    private final ServerClock serverClock;
     private final NanoClock nanoClock;
     private final long timeoutMs;
     private final ServerList serverList;
@@ -128,7 +130,8 @@ final class ServerEngine implements Engine {
                 nanoClock);
         this.serverList = nameServers;
         NameServers names = new NameServers(connections, nameServers);
-        this.routes = new RouteCache(names, connections, nanoClock, timeoutMs);
+        this.serverClock = new ServerClock(clock);
+        this.routes = new RouteCache(names, connections, nanoClock, serverClock, timeoutMs);
         String clientId = options.instance().isEmpty() ? ClientIds.next() : options.instance();
         this.registration =
                 new ClientRegistration(new ClientRegistration.Parts(clientId, connections, routes, clock, timeoutMs));
@@ -142,7 +145,14 @@ final class ServerEngine implements Engine {
                 callbacks::executeAll);
         this.endTransactionClient = new EndTransactionClient(routes, timeoutMs, registration::renewProducers);
         this.replies = new Replies(new Replies.Parts(
-                sendClient, registration, connections, routes, clock, settings.producerGroup(), timeoutMs));
+                sendClient,
+                registration,
+                connections,
+                routes,
+                clock,
+                serverClock,
+                settings.producerGroup(),
+                timeoutMs));
         this.recallClient = new RecallClient(routes, settings.producerGroup(), timeoutMs);
         var pullClient = new PullClient(routes, clock, nanoClock, timeoutMs, settings.zone());
         this.offsetClient = new OffsetClient(routes, timeoutMs);
@@ -159,6 +169,11 @@ final class ServerEngine implements Engine {
         checkResponder =
                 new TransactionCheckResponder(producerGroup, isOpen, checker, endTransactionClient, connections);
         CompletableFuture<Void> unused = registration.joinProducers(producerGroup); // the heartbeat retries on failure
+    }
+
+    @Override
+    public InstantSource queueClock() {
+        return () -> Instant.ofEpochMilli(serverClock.time());
     }
 
     @Override

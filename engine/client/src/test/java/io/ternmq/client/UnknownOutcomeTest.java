@@ -10,6 +10,7 @@ import io.ternmq.client.message.Bodies;
 import io.ternmq.client.offset.OffsetClient;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.route.ServerClock;
 import io.ternmq.client.send.RecallClient;
 import io.ternmq.client.send.SendClient;
 import io.ternmq.client.send.SendContext;
@@ -33,7 +34,11 @@ class UnknownOutcomeTest {
     private final LocalServer server = new LocalServer(asked -> null);
     private final Connections connections = TurnedConnections.timeless();
     private final RouteCache routes = new RouteCache(
-            new NameServers(connections, List.of(server.address())), connections, System::nanoTime, 5_000);
+            new NameServers(connections, List.of(server.address())),
+            connections,
+            System::nanoTime,
+            new ServerClock(System::currentTimeMillis),
+            5_000);
 
     @AfterEach
     void close() {

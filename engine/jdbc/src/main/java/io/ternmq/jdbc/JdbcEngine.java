@@ -345,6 +345,16 @@ public final class JdbcEngine implements Engine {
     }
 
     @Override
+    public InstantSource queueClock() {
+        return () -> Instant.ofEpochMilli(databaseClock.nowMsUnlessClose(clock.millis()));
+    }
+
+    @Override
+    public boolean canJoin(Object resource) {
+        return transactions.canJoin(resource);
+    }
+
+    @Override
     public long nanoTime() {
         return nanoTime.getAsLong();
     }
@@ -463,7 +473,7 @@ public final class JdbcEngine implements Engine {
 
     @Override
     public RequestState requestState(StoredMessage message) {
-        return JdbcRequestReply.state(message, clock.instant());
+        return JdbcRequestReply.state(message, queueClock().instant());
     }
 
     @Override

@@ -28,6 +28,7 @@ import io.ternmq.jdbc.outbox.OutboxTables;
 import io.ternmq.jdbc.outbox.OutboxTables.SenderState;
 import io.ternmq.jdbc.send.JdbcRecallHandle;
 import io.ternmq.jdbc.sql.SentId;
+import io.ternmq.jdbc.sql.SqlTransaction;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.spi.OpenOptions;
@@ -46,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JdbcOutbox implements TransactionOutbox {
 
-    private static final String HANDLE_PREFIX = "outbox ";
+    static final String HANDLE_PREFIX = "outbox ";
 
     /** An older backlog is a problem even if this process sees no failure. */
     private static final Duration BACKLOG_AGE_MAX = Duration.ofMinutes(1);
@@ -91,7 +92,26 @@ final class JdbcOutbox implements TransactionOutbox {
     }
 
     @Override
+    public boolean canJoin(Object resource) {
+        return engine.canJoin(resource);
+    }
+
+    /**
+     * Uses the engine's reserve connection. The caller may still hold one of the pool, and would deadlock with others
+     * that do if each needed a second.
+     */
+    private <T> T inOwnTransaction(Function<Object, T> action) {
+        Awaiting.get(engine.writable(NameEscaping.escape(store.topic()))); // a lookup needs that connection too
+        return Awaiting.get(engine.outboxParts()
+                .relaying()
+                .submitChange("writing to the outbox", connection -> SqlTransaction.run(connection, action::apply)));
+    }
+
+    @Override
     public SendReceipt send(OutgoingMessage message, Object resource) {
+        if (OWN_TRANSACTION.equals(resource)) {
+            return inOwnTransaction(connection -> send(message, connection));
+        }
 
         Message envelope = OutboxEnvelopes.wrap(store.topic(), message);
         Object transaction = EnvelopeFormat.mark(envelope)
@@ -122,6 +142,11 @@ final class JdbcOutbox implements TransactionOutbox {
 
     @Override
     public RecallResult recall(String topic, String handle, @Nullable Object resource) {
+        if (OWN_TRANSACTION.equals(resource)) {
+            return hasIssued(handle)
+                    ? recall(topic, handle, null)
+                    : inOwnTransaction(connection -> recall(topic, handle, connection));
+        }
         Producer producer = resource == null ? database : database.joining(resource);
         if (hasIssued(handle)) {
             String text = handle.substring(HANDLE_PREFIX.length());

@@ -1,6 +1,7 @@
 package io.ternmq.jdbc;
 
 import io.ternmq.TernMQ;
+import io.ternmq.engine.TransactionOutbox;
 import io.ternmq.jdbc.outbox.OutboxSettings;
 import io.ternmq.jdbc.sql.SqlFailures;
 import io.ternmq.jdbc.state.ProcessIds;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 
@@ -46,6 +48,7 @@ public final class JdbcProvider implements EngineProvider {
         }
         Map<String, String> all = new HashMap<>(Map.of("prefix", "tern_outbox_", "poll", "50ms"));
         all.putAll(settings);
+        boolean isOnDemand = OutboxSettings.takeIsOnDemand(all);
         OutboxSettings own = OutboxSettings.takeFrom(all);
         JdbcSettings parsed = JdbcSettings.of(all).withoutMoving();
         var options = new OpenOptions(
@@ -58,13 +61,25 @@ public final class JdbcProvider implements EngineProvider {
                 Optional.empty(),
                 all,
                 database instanceof String ? Optional.empty() : Optional.of(database));
-        JdbcEngine engine = engine(Address.parse(database instanceof String url ? url : SCHEME + ':'), options, parsed);
-        try {
-            return EngineMQ.withOutbox(queue, (target, user) -> new JdbcOutbox(engine, own, parsed, target, user));
-        } catch (RuntimeException e) {
-            engine.close();
-            throw e;
+        Address address = Address.parse(database instanceof String url ? url : SCHEME + ':');
+        BiFunction<TernMQ, String, TransactionOutbox> opener = (target, user) -> {
+            JdbcEngine engine = engine(address, options, parsed);
+            try {
+                return new JdbcOutbox(engine, own, parsed, target, user);
+            } catch (RuntimeException e) {
+                engine.close();
+                throw e;
+            }
+        };
+        if (!isOnDemand) {
+            return EngineMQ.withOutbox(queue, opener);
         }
+        DatabaseAddress source = DatabaseAddress.of(address, options);
+        return EngineMQ.withOutbox(
+                queue,
+                (target, user) -> new OnDemandOutbox(
+                                source, parsed.prefix(), () -> opener.apply(target, user), System::nanoTime)
+                        .start());
     }
 
     /** @throws IllegalArgumentException if {@link #openForServer} would reject a setting */

@@ -54,6 +54,14 @@ final class TransactionBinding {
                 connection -> action.apply(checked(connection)));
     }
 
+    boolean canJoin(Object resource) {
+        try {
+            return with(resource, connection -> true);
+        } catch (InvalidRequestException | UnsupportedException elsewhere) {
+            return false;
+        }
+    }
+
     /** Makes the thread's Spring transaction, if it has one, roll back on every exception. */
     void requireRollbackOnException() {
         if (HAS_SPRING) {
@@ -85,8 +93,8 @@ final class TransactionBinding {
         Optional<String> mismatch = identity.mismatch(connection);
         if (mismatch.isPresent()) {
             throw new InvalidRequestException("The transaction cannot be joined: " + mismatch.get()
-                    + ". Open a queue in that database, or send after the commit (in Spring Boot,"
-                    + " ternmq.transactions=after-commit or prepared)");
+                    + ". Open a queue in that database, or send a prepared message (in Spring Boot,"
+                    + " with a TransactionChecker bean)");
         }
         return connection;
     }

@@ -25,6 +25,16 @@ public interface Engine extends AutoCloseable {
 
     InstantSource clock();
 
+    /** Returns the clock of the server or database, as far as it is known. It decides what has expired. */
+    default InstantSource queueClock() {
+        return clock();
+    }
+
+    /** See {@link io.ternmq.TernMQ#canJoin}. */
+    default boolean canJoin(Object resource) {
+        return false;
+    }
+
     /** Returns the engine's monotonic time in nanoseconds. Only differences are meaningful. */
     long nanoTime();
 

@@ -141,8 +141,8 @@ public interface GroupMember extends AutoCloseable {
     }
 
     /**
-     * Returns how the messages of the topic's latest receive were delivered. Receives can overlap, so the ordering is the
-     * strongest so far.
+     * Returns how the messages of the topic's latest receive were delivered. Receives can overlap, so the ordering is
+     * the strongest so far.
      */
     default DeliveryMode deliveryMode(String topic) {
         return DeliveryMode.PLAIN;

@@ -17,6 +17,21 @@ import org.jspecify.annotations.Nullable;
  * {@code resource} is the transaction to join. Names are as the application wrote them.
  */
 public interface TransactionOutbox extends AutoCloseable {
+    /** The resource that makes the outbox begin and commit a transaction itself. */
+    Object OWN_TRANSACTION = new Object();
+
+    /** See {@link io.ternmq.TernMQ#canJoin}. */
+    boolean canJoin(Object resource);
+
+    /** Returns false while an outbox that opens on demand has not been needed. */
+    default boolean isOpen() {
+        return true;
+    }
+
+    /** Returns false if the database has turned out to be one that cannot hold an outbox. */
+    default boolean isSupported() {
+        return true;
+    }
 
     /** The receipt has neither a partition nor an offset. */
     SendReceipt send(OutgoingMessage message, Object resource);

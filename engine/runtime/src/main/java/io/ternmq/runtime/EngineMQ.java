@@ -43,6 +43,7 @@ import io.ternmq.spi.OpenOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -78,8 +79,8 @@ public final class EngineMQ implements TernMQ {
         this.sendGate = new SendGate(engine);
         this.options = options;
         this.converters = new Converters(options.converters());
-        this.messagePreparer =
-                new MessagePreparer(contextPropagation, converters, new MessageIds(engine.clock()), engine.clock());
+        this.messagePreparer = new MessagePreparer(
+                contextPropagation, converters, new MessageIds(engine.clock()), engine.queueClock());
         this.plan = SendPlan.of(options.sendInterceptors());
         this.producer = new EngineProducer(sendGate, plan, messagePreparer, outbox, null);
         this.consumers = new ConsumerRegistry(engine, contextPropagation, converters);
@@ -196,6 +197,18 @@ public final class EngineMQ implements TernMQ {
     @Override
     public Producer joining(Object resource) {
         return new EngineProducer(sendGate, plan.withAttempts(1), messagePreparer, outbox, resource);
+    }
+
+    @Override
+    public boolean canJoin(Object resource) {
+        return outbox == null ? engine.canJoin(resource) : outbox.canJoin(resource);
+    }
+
+    @Override
+    public Optional<Producer> outboxProducer() {
+        return outbox != null && outbox.isSupported()
+                ? Optional.of(joining(TransactionOutbox.OWN_TRANSACTION))
+                : Optional.empty();
     }
 
     @Override

@@ -118,7 +118,8 @@ public @interface TernListener {
     boolean ordered() default false;
 
     /**
-     * Ignores ordering groups; see {@link io.ternmq.ConsumerBuilder#unordered}. It cannot be combined with {@link #ordered}.
+     * Ignores ordering groups; see {@link io.ternmq.ConsumerBuilder#unordered}. It cannot be combined with
+     * {@link #ordered}.
      *
      * @return true to handle all messages in parallel
      */

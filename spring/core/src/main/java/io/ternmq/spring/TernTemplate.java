@@ -11,11 +11,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.transaction.ReactiveTransactionManager;
 
 /**
  * Sends messages as part of the calling thread's Spring transaction; see {@link TransactionMode}. When {@code send}
  * returns and the transaction commits, the message is delivered; otherwise the caller gets an exception. Outside a
- * transaction, and in its after-commit, after-rollback and after-completion callbacks, messages are sent at once.
+ * transaction, messages are sent at once. In its after-commit, after-rollback and after-completion callbacks, they are
+ * stored in the outbox if the queue has one, and otherwise sent at once too.
  *
  * <pre>{@code
  * @Transactional
@@ -38,14 +42,12 @@ public final class TernTemplate {
     }
 
     /**
-     * Creates a template in {@link TransactionMode#AFTER_COMMIT}. That mode can lose messages, so the first send in a
-     * transaction logs a warning, unless you select a mode with {@link #inTransactions} or {@link #joining}.
+     * Creates a template in {@link TransactionMode#AUTO}.
      *
      * @param queue not closed by the template
      */
     public TernTemplate(TernMQ queue) {
-        this(new TransactionalSender(
-                queue, queue, TransactionMode.AFTER_COMMIT, null, List.of(), LossWarnings.forDefaultMode()));
+        this(new TransactionalSender(queue, queue, TransactionMode.AUTO, null, List.of(), null, false));
     }
 
     /**
@@ -55,13 +57,34 @@ public final class TernTemplate {
      * @return a copy
      */
     public TernTemplate by(Producer newProducer) {
-        return new TernTemplate(new TransactionalSender(
-                sender.queue(),
-                newProducer,
-                sender.mode(),
-                sender.dataSource(),
-                sender.converters(),
-                sender.warnings()));
+        return new TernTemplate(sender.withProducer(newProducer, null));
+    }
+
+    /**
+     * Uses a custom producer that has a canary lane.
+     *
+     * @param newProducer as for {@link #by(Producer)}
+     * @param lane the producer's lane, which joined and prepared messages then get too
+     * @return a copy
+     */
+    public TernTemplate by(Producer newProducer, String lane) {
+        return new TernTemplate(sender.withProducer(newProducer, lane));
+    }
+
+    /**
+     * Rejects sends outside a blocking transaction if the application has a {@link ReactiveTransactionManager}. A
+     * thread cannot tell whether it works for a reactive transaction, whose rollback would not undo a send. The modes
+     * {@link TransactionMode#IMMEDIATE} and {@link TransactionMode#AFTER_COMMIT} accept that.
+     *
+     * @param beans the application's beans
+     * @return a copy, or this template if there is no such manager
+     */
+    public TernTemplate checking(ListableBeanFactory beans) {
+        return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, ReactiveTransactionManager.class, true, false)
+                                .length
+                        == 0
+                ? this
+                : new TernTemplate(sender.withReactiveTransactions());
     }
 
     /**
@@ -71,13 +94,7 @@ public final class TernTemplate {
      * @return a copy in {@link TransactionMode#JOINED}
      */
     public TernTemplate joining(Object dataSource) {
-        return new TernTemplate(new TransactionalSender(
-                sender.queue(),
-                sender.producer(),
-                TransactionMode.JOINED,
-                dataSource,
-                sender.converters(),
-                LossWarnings.forMode(TransactionMode.JOINED)));
+        return new TernTemplate(sender.withMode(TransactionMode.JOINED, dataSource));
     }
 
     /**
@@ -90,8 +107,7 @@ public final class TernTemplate {
         if (newMode == TransactionMode.JOINED) {
             throw new IllegalArgumentException("mode: JOINED (expected: joining(dataSource))");
         }
-        return new TernTemplate(new TransactionalSender(
-                sender.queue(), sender.producer(), newMode, null, sender.converters(), LossWarnings.forMode(newMode)));
+        return new TernTemplate(sender.withMode(newMode, newMode == TransactionMode.AUTO ? sender.dataSource() : null));
     }
 
     /**
@@ -103,13 +119,7 @@ public final class TernTemplate {
      * @return a copy
      */
     public TernTemplate converting(List<BodyConverter> newConverters) {
-        return new TernTemplate(new TransactionalSender(
-                sender.queue(),
-                sender.producer(),
-                sender.mode(),
-                sender.dataSource(),
-                newConverters,
-                sender.warnings()));
+        return new TernTemplate(sender.withConverters(newConverters));
     }
 
     /**
@@ -137,8 +147,8 @@ public final class TernTemplate {
     }
 
     /**
-     * Sends a message whose key is also its ordering key. A listener handles each key in order and different keys in parallel. A
-     * failing message blocks only its own key.
+     * Sends a message whose key is also its ordering key. A listener handles each key in order and different keys in
+     * parallel. A failing message blocks only its own key.
      *
      * @param topic the destination
      * @param key   the business key, such as an order id

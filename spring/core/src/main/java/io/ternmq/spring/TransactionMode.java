@@ -24,5 +24,11 @@ public enum TransactionMode {
     PREPARED,
 
     /** The message is sent immediately, regardless of the transaction's outcome. */
-    IMMEDIATE
+    IMMEDIATE,
+
+    /**
+     * The default. It is {@link #JOINED} if the queue or its outbox is in the transaction's database, and otherwise
+     * {@link #PREPARED} if the queue has a {@link io.ternmq.TransactionChecker}. Otherwise the send throws.
+     */
+    AUTO
 }

@@ -13,6 +13,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.Ordered;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -102,17 +103,6 @@ final class TransactionScope implements TransactionSynchronization, BooleanSuppl
         return scope;
     }
 
-    /** Returns whether the thread runs a callback of a committed transaction, and has not begun a new one. */
-    static boolean isAfterCommit() {
-        return isActualTransactionActive()
-                && getResource(KEY) instanceof TransactionScope scope
-                && scope.hasCommitted();
-    }
-
-    private boolean hasCommitted() {
-        return isCommitted || (completing != null && hasJoinedFinished() && completing.hasCommitted());
-    }
-
     /**
      * Registers the scope as a synchronization, and only then binds it to the thread. If it were bound first and the
      * registration failed, it would never be unbound.
@@ -161,6 +151,23 @@ final class TransactionScope implements TransactionSynchronization, BooleanSuppl
         return holder != null && (resources == null || resources.contains(holder));
     }
 
+    /**
+     * Returns a data source through which a send may join this transaction, or null if it is on none.
+     *
+     * @param known the data source of the queue or its outbox; it may wrap that of the transaction, or be wrapped by it
+     */
+    @Nullable
+    Object dataSource(@Nullable Object known) {
+        if (known != null && test(known)) {
+            return known;
+        }
+        return getResourceMap().keySet().stream()
+                .filter(each -> each instanceof DataSource && test(each))
+                .findFirst()
+                .map(own -> known != null ? known : own)
+                .orElse(null);
+    }
+
     PendingReceipts receipts() {
         if (receipts == null) {
             receipts = new PendingReceipts(Thread.currentThread());
@@ -172,7 +179,7 @@ final class TransactionScope implements TransactionSynchronization, BooleanSuppl
         if (operation.isDeferred()) {
             if (deferredCount == DEFERRED_COUNT_MAX) {
                 throw new IllegalStateException("messages: more than " + DEFERRED_COUNT_MAX
-                        + " in one transaction (expected: fewer, or ternmq.transactions=prepared)");
+                        + " in one transaction (expected: fewer, or a mode other than after-commit)");
             }
             deferredCount++;
         }

@@ -1,17 +1,10 @@
 package io.ternmq.contract;
 
-import io.ternmq.BlockedKey;
-import io.ternmq.RetryLaterException;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ConcurrentHashMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.BlockedKey;
 import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Lease;
@@ -25,6 +18,7 @@ import io.ternmq.Reader;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
 import io.ternmq.Retry;
+import io.ternmq.RetryLaterException;
 import io.ternmq.Schedule;
 import io.ternmq.SendReceipt;
 import io.ternmq.StartAt;
@@ -42,6 +36,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -117,7 +117,8 @@ class OrderTest {
             await().atMost(PATIENCE)
                     .until(() -> handled.values().stream().mapToInt(List::size).sum() >= sends.size());
             assertThat(handled.remove("")).hasSize(10 * KEYS);
-            assertThat(handled.values()).containsOnly(IntStream.range(0, 20).boxed().toList());
+            assertThat(handled.values())
+                    .containsOnly(IntStream.range(0, 20).boxed().toList());
         }
     }
 
@@ -129,7 +130,8 @@ class OrderTest {
             mq.send(Message.to("mixed").orderingGroup("stuck").body("fails"));
             mq.send(Message.to("mixed").body("fails"));
             mq.send(Message.to("mixed").orderingGroup("stuck").body("behind"));
-            IntStream.range(0, KEYS).forEach(i -> mq.send(Message.to("mixed").key("same").body("free")));
+            IntStream.range(0, KEYS)
+                    .forEach(i -> mq.send(Message.to("mixed").key("same").body("free")));
             var together = new CountDownLatch(KEYS);
             List<String> handled = new CopyOnWriteArrayList<>();
 
@@ -145,9 +147,10 @@ class OrderTest {
                     .start();
 
             assertThat(together.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(mq.admin().blockedKeys("mixed", 10))
-                    .extracting(BlockedKey::orderingGroup)
-                    .containsExactly("stuck"));
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(mq.admin().blockedKeys("mixed", 10))
+                            .extracting(BlockedKey::orderingGroup)
+                            .containsExactly("stuck"));
             assertThat(handled).containsOnly("free");
         }
     }
@@ -160,7 +163,9 @@ class OrderTest {
             mq.send(Stream.of("a1", "b1", "a2", "b2", "free")
                     .map(text -> text.equals("free")
                             ? Message.to("batched").body(text)
-                            : Message.to("batched").orderingGroup(text.substring(0, 1)).body(text))
+                            : Message.to("batched")
+                                    .orderingGroup(text.substring(0, 1))
+                                    .body(text))
                     .toList());
             List<List<String>> calls = new CopyOnWriteArrayList<>();
 
@@ -168,14 +173,16 @@ class OrderTest {
                     .onBatch("batched", Filter.all(), 10, messages -> {
                         calls.add(messages.stream().map(ReceivedMessage::text).toList());
                         if (calls.size() == 1) {
-                            throw new PartlyHandledException(Map.of(messages.get(0).id(), new IOException("invalid")));
+                            throw new PartlyHandledException(
+                                    Map.of(messages.get(0).id(), new IOException("invalid")));
                         }
                     })
                     .retry(Retry.every(Duration.ofMillis(50)))
                     .start();
 
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(calls.stream().flatMap(List::stream))
-                    .containsExactly("a1", "a2", "b1", "b2", "free", "a1", "a2"));
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(calls.stream().flatMap(List::stream))
+                            .containsExactly("a1", "a2", "b1", "b2", "free", "a1", "a2"));
             assertThat(calls.get(0)).hasSize(5);
         }
     }
@@ -188,18 +195,22 @@ class OrderTest {
             mq.admin().configureGroup("parallel", group -> group.attribute("unordered", "true"));
             try (Receiver byKey = mq.receiver("held", "held").open();
                     Receiver inLane = mq.receiver("held", "held").lane("blue").open();
-                    Receiver unordered = mq.receiver("unordered", "held").unordered().open();
+                    Receiver unordered =
+                            mq.receiver("unordered", "held").unordered().open();
                     Receiver ofGroup = mq.receiver("parallel", "held").open()) {
                 assertThat(inLane.receive(1, PATIENCE, Duration.ZERO)).isEmpty(); // opens the lane
-for (String text : List.of("1", "2")) {
+                for (String text : List.of("1", "2")) {
                     mq.send(Message.to("held").orderingGroup("a").body(text));
                     mq.send(Message.to("held").orderingGroup("b").lane("blue").body(text));
                 }
 
                 for (Receiver receiver : List.of(byKey, inLane)) {
                     List<Lease> first = receiver.receive(10, PATIENCE, PATIENCE);
-                    assertThat(first).extracting(lease -> lease.message().text()).containsExactly("1");
-                    assertThat(receiver.receive(10, PATIENCE, Duration.ofMillis(200))).isEmpty();
+                    assertThat(first)
+                            .extracting(lease -> lease.message().text())
+                            .containsExactly("1");
+                    assertThat(receiver.receive(10, PATIENCE, Duration.ofMillis(200)))
+                            .isEmpty();
                     first.get(0).ack();
                     assertThat(receiver.receive(10, PATIENCE, PATIENCE))
                             .extracting(lease -> lease.message().text())

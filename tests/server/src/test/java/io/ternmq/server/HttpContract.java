@@ -109,8 +109,10 @@ final class HttpContract {
                         dynamicTest("the audit log cannot be deleted", this::auditLogIsKept),
                         dynamicTest("a keyed job is replaced, skipped and cancelled", this::keyedJobs),
                         dynamicTest("a retried delayed send is stored once", this::retriedDelayedSends),
-                        dynamicTest("an ordered group gets one key's messages in order", () -> inOrder("steps", "{\"ordered\":true}")),
-dynamicTest("any group gets one key's messages in order", () -> inOrder("keyed-steps", "{}")),
+                        dynamicTest(
+                                "an ordered group gets one key's messages in order",
+                                () -> inOrder("steps", "{\"ordered\":true}")),
+                        dynamicTest("any group gets one key's messages in order", () -> inOrder("keyed-steps", "{}")),
                         dynamicTest("a lease ends by extension, expiry or a nack", this::leases),
                         dynamicTest("sends to topics in turn fill all partitions", this::allPartitions),
                         dynamicTest("a consumer is a member of its group", this::consumersAreMembers),
@@ -370,7 +372,8 @@ dynamicTest("any group gets one key's messages in order", () -> inOrder("keyed-s
             api.text("POST", "topics/" + name + "/messages?ordering-key=one", "{\"body\":" + i + "}");
         }
         JsonNode first = take(name).get(0);
-        assertThat(api.json("POST", "groups/" + name + "/take?topic=" + name, "").get("items"))
+        assertThat(api.json("POST", "groups/" + name + "/take?topic=" + name, "")
+                        .get("items"))
                 .isEmpty();
         api.text("POST", "leases/" + first.get("lease").asText() + "/give-back?delay=200ms", "");
         List<String> bodies = new ArrayList<>();

@@ -127,7 +127,10 @@ public final class StoredBatch {
         return new BatchTrailer(bytes, count(record));
     }
 
-    /** Returns whether one of {@code count} messages, from the batch's message {@code first} on, may have an ordering key. */
+    /**
+     * Returns whether one of {@code count} messages, from the batch's message {@code first} on, may have an ordering
+     * key.
+     */
     public static boolean hasOrderingKey(MessageRecord record, int first, int count) {
         BatchTrailer trailer = trailer(record);
         for (int i = first; trailer != null && i < first + count; i++) {

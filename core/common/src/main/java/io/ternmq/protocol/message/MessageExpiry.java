@@ -20,6 +20,9 @@ public final class MessageExpiry {
     /** The field of a topic's route with which a server announces that it lets messages expire. */
     public static final String ROUTE_FIELD = "messageExpiry";
 
+    /** The field of a topic's route with the server's time, by which clients decide what has expired. */
+    public static final String TIME_FIELD = "serverTimeMs";
+
     private MessageExpiry() {}
 
     /** Returns the epoch milliseconds in the property's value; {@link #NEVER} if it is missing or malformed. */

@@ -3,7 +3,9 @@ package io.ternmq.protocol.receive;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Which of a partition's messages wait for earlier ones, when they are consumed by lease. From weakest to strongest. */
+/**
+ * Which of a partition's messages wait for earlier ones, when they are consumed by lease. From weakest to strongest.
+ */
 public enum Ordering {
     NONE,
     /** A message waits for the earlier ones with its ordering key. One without a key waits for none. */

@@ -229,7 +229,9 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         }
     }
 
-    /** Messages without a key that were parked under {@link Ordering#ALL} keep their chain, which bounds the refills. */
+    /**
+     * Messages without a key that were parked under {@link Ordering#ALL} keep their chain, which bounds the refills.
+     */
     private boolean isChained(DeliveryKeys keys) {
         return ordering == Ordering.ALL
                 || (ordering == Ordering.KEYS && (keys.hasOrderingKey() || parked.count(keys.chainKey()) > 0));

@@ -1,12 +1,12 @@
 package io.ternmq.node.messaging;
 
-import java.util.Map;
-import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.protocol.receive.Ordering;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.broker.receive.LeaseRequest;
 import io.ternmq.protocol.member.TopicSubscription;
+import io.ternmq.protocol.receive.Ordering;
+import io.ternmq.shard.catalog.GroupConfig;
+import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -32,7 +32,20 @@ final class ProfileTest {
     })
     void profileSuppliesValuesThatTheClientOmitted(
             Profile profile, boolean ordered, boolean exactTags, boolean fromLatest, int count) {
-        LeaseRequest request = receive(profile).count(1_000).toRequest(new GroupConfig("billing", true, true, true, 1, 16, true, Map.of(), GroupConfig.of("billing").retryPolicy()), true);
+        LeaseRequest request = receive(profile)
+                .count(1_000)
+                .toRequest(
+                        new GroupConfig(
+                                "billing",
+                                true,
+                                true,
+                                true,
+                                1,
+                                16,
+                                true,
+                                Map.of(),
+                                GroupConfig.of("billing").retryPolicy()),
+                        true);
 
         assertThat(request)
                 .extracting(

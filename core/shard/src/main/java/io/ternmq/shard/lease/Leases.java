@@ -216,7 +216,10 @@ public final class Leases {
                         handle, d, (queue, messageLease) -> queue.revertDelivery(messageLease, d.nowMs() + delayMs)));
     }
 
-    /** Releases messages that never reached the consumer, because one has an ordering key, and orders the topic's queues. */
+    /**
+     * Releases messages that never reached the consumer, because one has an ordering key, and orders the topic's
+     * queues.
+     */
     Command orderByKey(String group, String topic, List<LeaseHandle> handles) {
         return StateCommand.write(Outcome.ignored(), d -> {
             for (LeaseHandle handle : handles) {

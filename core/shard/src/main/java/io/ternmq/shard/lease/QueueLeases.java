@@ -37,7 +37,10 @@ final class QueueLeases implements LeasedQueue {
 
     private static final int FAILURES_MAX = 16;
 
-    /** Longer than a long poll, so that the rules of a group with both kinds of consumers do not change with each request. */
+    /**
+     * Longer than a long poll, so that the rules of a group with both kinds of consumers do not change with each
+     * request.
+     */
     private static final long ORDER_ALL_MS = 30_000;
 
     private final TopicLeases topic;

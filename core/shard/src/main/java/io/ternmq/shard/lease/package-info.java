@@ -27,10 +27,10 @@
  * consumer handles several keys separately. The backlog of a key that fills the in-flight limit waits in the log
  * ({@link io.ternmq.shard.lease.QueueParking}).
  *
- * <p>The index does not show which messages have ordering keys, and reading them twice would slow down those without. So
- * for {@link io.ternmq.protocol.receive.Ordering#KEYS}, a queue starts unordered, and the read for the response checks
- * each message ({@link io.ternmq.shard.lease.KeyDetector}). At the first key nothing is sent: the leases are released,
- * and the queue is ordered until it is evicted as idle.
+ * <p>The index does not show which messages have ordering keys, and reading them twice would slow down those without.
+ * So for {@link io.ternmq.protocol.receive.Ordering#KEYS}, a queue starts unordered, and the read for the response
+ * checks each message ({@link io.ternmq.shard.lease.KeyDetector}). At the first key nothing is sent: the leases are
+ * released, and the queue is ordered until it is evicted as idle.
  *
  * <p><b>Fair keys.</b> A fair group reads ahead in every queue, and its keys take turns across the queues
  * ({@link io.ternmq.shard.lease.FairSelection}). Their limits are in {@link io.ternmq.shard.lease.FairGroups}.

@@ -62,6 +62,7 @@ public final class Replies {
     private final Connections connections;
     private final RouteCache routeCache;
     private final EpochClock clock;
+    private final EpochClock serverClock;
     private final String producerGroup;
     private final long timeoutMs;
 
@@ -77,6 +78,7 @@ public final class Replies {
             Connections connections,
             RouteCache routes,
             EpochClock clock,
+            EpochClock serverClock,
             String producerGroup,
             long timeoutMs) {}
 
@@ -86,6 +88,7 @@ public final class Replies {
         this.connections = parts.connections();
         this.routeCache = parts.routes();
         this.clock = parts.clock();
+        this.serverClock = parts.serverClock();
         this.producerGroup = parts.producerGroup();
         this.timeoutMs = parts.timeoutMs();
         connections.on(RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT, this::onReply);
@@ -144,7 +147,7 @@ public final class Replies {
                 message,
                 reserved.get(PropertyNames.TTL),
                 correlationId.startsWith(ACCEPTS_FAILURES),
-                Instant.ofEpochMilli(clock.time()));
+                Instant.ofEpochMilli(serverClock.time()));
     }
 
     private CompletableFuture<Void> send(StoredMessage request, byte[] body, PropertiesText text) {

@@ -11,6 +11,7 @@ import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.Futures;
+import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.partition.PartitionNumbers;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -68,6 +69,7 @@ public final class RouteCache {
     private final NameServers nameServers;
     private final Connections connections;
     private final NanoClock clock;
+    private final ServerClock serverClock;
     private final long timeoutMs;
     /** For each broker, the topic whose route listed it most recently. */
     private final Map<String, String> topicOfBroker = new ConcurrentHashMap<>();
@@ -84,7 +86,13 @@ public final class RouteCache {
      */
     private final Map<String, Broker> brokers = new ConcurrentHashMap<>();
 
-    public RouteCache(NameServers nameServers, Connections connections, NanoClock clock, long timeoutMs) {
+    public RouteCache(
+            NameServers nameServers,
+            Connections connections,
+            NanoClock clock,
+            ServerClock serverClock,
+            long timeoutMs) {
+        this.serverClock = serverClock;
         this.nameServers = nameServers;
         this.connections = connections;
         this.clock = clock;
@@ -207,12 +215,19 @@ public final class RouteCache {
     }
 
     private CompletableFuture<TopicRoute> fetchFromNameServers(String topic) {
+        long askedMs = serverClock.localMs();
         return nameServers.request(
                 () -> new Call(RequestCode.GET_ROUTEINFO_BY_TOPIC, WHAT + topic, timeoutMs)
                         .field("topic", topic)
                         .field("acceptStandardJsonOnly", true),
                 response -> switch (response.code()) {
-                    case ResponseCode.SUCCESS -> cache(topic, TopicRoute.read(topic, JsonObject.read(response.body())));
+                    case ResponseCode.SUCCESS -> {
+                        JsonObject body = JsonObject.read(response.body());
+                        if (body.names().contains(MessageExpiry.TIME_FIELD)) {
+                            serverClock.onResponse(askedMs, body.number(MessageExpiry.TIME_FIELD, 0));
+                        }
+                        yield cache(topic, TopicRoute.read(topic, body));
+                    }
                     case ResponseCode.TOPIC_NOT_EXIST -> {
                         byTopic.computeIfPresent(
                                 topic,

@@ -9,6 +9,7 @@ import io.ternmq.LeaseLostException;
 import io.ternmq.StartAt;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.route.ServerClock;
 import io.ternmq.client.wire.ConnectionLimits;
 import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
@@ -42,8 +43,12 @@ class AckSenderTest {
     private final LocalServer server = new LocalServer(asked -> null);
     private final Connections connections = new Connections(
             new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.empty(), Optional.empty()), () -> 0);
-    private final RouteCache routes =
-            new RouteCache(new NameServers(connections, List.of(server.address())), connections, () -> 0, TIMEOUT_MS);
+    private final RouteCache routes = new RouteCache(
+            new NameServers(connections, List.of(server.address())),
+            connections,
+            () -> 0,
+            new ServerClock(System::currentTimeMillis),
+            TIMEOUT_MS);
     private final MemberOptions member = new MemberOptions(
             "billing",
             MemberOptions.Mode.LEASED,

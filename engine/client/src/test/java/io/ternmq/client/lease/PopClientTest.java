@@ -8,6 +8,7 @@ import io.ternmq.Filter;
 import io.ternmq.StartAt;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.route.ServerClock;
 import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.LocalBroker;
@@ -49,8 +50,12 @@ class PopClientTest {
     private final LocalServer a = new LocalServer(asked -> null);
     private final LocalServer b = new LocalServer(asked -> null);
     private final Connections connections = TurnedConnections.timeless();
-    private final RouteCache routeCache =
-            new RouteCache(new NameServers(connections, List.of(a.address())), connections, System::nanoTime, 5_000);
+    private final RouteCache routeCache = new RouteCache(
+            new NameServers(connections, List.of(a.address())),
+            connections,
+            System::nanoTime,
+            new ServerClock(System::currentTimeMillis),
+            5_000);
     private final PopClient popClient = client(false);
 
     private PopClient client(boolean isOrdered) {

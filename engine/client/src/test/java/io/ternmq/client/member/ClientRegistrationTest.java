@@ -11,6 +11,7 @@ import io.ternmq.UnavailableException;
 import io.ternmq.client.oauth.BearerToken;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.route.ServerClock;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.LocalBroker;
 import io.ternmq.client.wire.LocalServer;
@@ -39,7 +40,11 @@ class ClientRegistrationTest {
     private final TurnedTimer timer = new TurnedTimer();
     private final Connections connections = TurnedConnections.timeless();
     private final RouteCache routeCache = new RouteCache(
-            new NameServers(connections, List.of(server.address())), connections, System::nanoTime, 5_000);
+            new NameServers(connections, List.of(server.address())),
+            connections,
+            System::nanoTime,
+            new ServerClock(System::currentTimeMillis),
+            5_000);
     private final ClientRegistration clientRegistration = new ClientRegistration(
             new ClientRegistration.Parts("me", connections, routeCache, System::currentTimeMillis, 5_000), timer);
 
@@ -79,7 +84,11 @@ class ClientRegistrationTest {
         var token = new AtomicReference<>("old");
         try (Connections renewing = TurnedConnections.timeless(() -> new BearerToken(token.get(), Duration.ZERO))) {
             var routes = new RouteCache(
-                    new NameServers(renewing, List.of(server.address())), renewing, System::nanoTime, 5_000);
+                    new NameServers(renewing, List.of(server.address())),
+                    renewing,
+                    System::nanoTime,
+                    new ServerClock(System::currentTimeMillis),
+                    5_000);
             var parts = new ClientRegistration.Parts("me", renewing, routes, System::currentTimeMillis, 5_000);
             new ClientRegistration(parts, timer).joinProducers("payments").join();
 

@@ -7,6 +7,7 @@ import io.ternmq.Filter;
 import io.ternmq.Partition;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.route.ServerClock;
 import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.ConnectionLimits;
 import io.ternmq.client.wire.ConnectionSettings;
@@ -39,7 +40,11 @@ class PullClientTest {
     private final Connections connections = new Connections(
             new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.empty(), Optional.empty()), nowNs::get);
     private final RouteCache routeCache = new RouteCache(
-            new NameServers(connections, List.of(server.address())), connections, nowNs::get, TIMEOUT_MS);
+            new NameServers(connections, List.of(server.address())),
+            connections,
+            nowNs::get,
+            new ServerClock(System::currentTimeMillis),
+            TIMEOUT_MS);
     private final PullClient pullClient = new PullClient(routeCache, System::currentTimeMillis, nowNs::get, TIMEOUT_MS);
 
     @AfterEach

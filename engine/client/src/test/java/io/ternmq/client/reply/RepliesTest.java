@@ -11,6 +11,7 @@ import io.ternmq.client.member.ClientRegistration;
 import io.ternmq.client.message.Bodies;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.route.ServerClock;
 import io.ternmq.client.send.SendClient;
 import io.ternmq.client.send.SendContext;
 import io.ternmq.client.wire.Connections;
@@ -39,12 +40,17 @@ class RepliesTest {
     private final LocalServer server = new LocalServer(asked -> null);
     private final Connections connections = TurnedConnections.timeless();
     private final RouteCache routeCache = new RouteCache(
-            new NameServers(connections, List.of(server.address())), connections, System::nanoTime, 5_000);
+            new NameServers(connections, List.of(server.address())),
+            connections,
+            System::nanoTime,
+            new ServerClock(System::currentTimeMillis),
+            5_000);
     private final Replies replies = new Replies(new Replies.Parts(
             new SendClient(new SendContext("producers", 5_000, routeCache), new Bodies(4_096), clock),
             new ClientRegistration(new ClientRegistration.Parts("me", connections, routeCache, clock, 5_000)),
             connections,
             routeCache,
+            clock,
             clock,
             "producers",
             5_000));

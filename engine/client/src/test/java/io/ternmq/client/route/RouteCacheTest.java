@@ -50,6 +50,7 @@ class RouteCacheTest {
             new NameServers(connections, List.of(new HostPort("127.0.0.1", 1), server.address())),
             connections,
             System::nanoTime,
+            new ServerClock(System::currentTimeMillis),
             2_000);
 
     @AfterEach
@@ -85,8 +86,9 @@ class RouteCacheTest {
     void aNameServerThatSaysNothingIsPassedOver() {
         try (var gone = new LocalServer(asked -> null)) {
             var both = new NameServers(connections, List.of(gone.address(), server.address()));
-            CompletableFuture<List<Partition>> first =
-                    new RouteCache(both, connections, System::nanoTime, 50).readable("t");
+            CompletableFuture<List<Partition>> first = new RouteCache(
+                            both, connections, System::nanoTime, new ServerClock(System::currentTimeMillis), 50)
+                    .readable("t");
             await().until(() -> !gone.asked().isEmpty());
             time.advance(51);
             assertThat(first.join()).isEmpty();
@@ -95,6 +97,7 @@ class RouteCacheTest {
                     new NameServers(connections, List.of(gone.address(), server.address())),
                     connections,
                     System::nanoTime,
+                    new ServerClock(System::currentTimeMillis),
                     60_000);
             assertThat(later.readable("t").join()).isEmpty();
             assertThat(gone.asked()).hasSize(1);
@@ -110,8 +113,9 @@ class RouteCacheTest {
                 var last = new Socket(loopback, queued.getPort())) {
             var both =
                     new NameServers(connections, List.of(new HostPort("127.0.0.1", last.getPort()), server.address()));
-            CompletableFuture<List<Partition>> route =
-                    new RouteCache(both, connections, System::nanoTime, 600_000).readable("t");
+            CompletableFuture<List<Partition>> route = new RouteCache(
+                            both, connections, System::nanoTime, new ServerClock(System::currentTimeMillis), 600_000)
+                    .readable("t");
 
             await().until(() -> {
                 time.advance(server.asked().isEmpty() ? 200 : 0);
@@ -162,8 +166,12 @@ class RouteCacheTest {
     @Test
     void partitionsThatAreAddedAreSeenWhenARouteHasGrownOldAndIsUsed() {
         AtomicLong nowNs = new AtomicLong();
-        RouteCache turned =
-                new RouteCache(new NameServers(connections, List.of(server.address())), connections, nowNs::get, 2_000);
+        RouteCache turned = new RouteCache(
+                new NameServers(connections, List.of(server.address())),
+                connections,
+                nowNs::get,
+                new ServerClock(System::currentTimeMillis),
+                2_000);
         serve(1);
         assertThat(turned.writable("t").join()).hasSize(1);
         serve(3);
@@ -182,8 +190,12 @@ class RouteCacheTest {
 
     @Test
     void aRouteAgesByTheTimeThatTheCallerHasRead() {
-        RouteCache timeless =
-                new RouteCache(new NameServers(connections, List.of(server.address())), connections, () -> 0, 60_000);
+        RouteCache timeless = new RouteCache(
+                new NameServers(connections, List.of(server.address())),
+                connections,
+                () -> 0,
+                new ServerClock(System::currentTimeMillis),
+                60_000);
         serve(1);
         assertThat(timeless.writable("t", 0).join()).hasSize(1);
         serve(3);
@@ -199,7 +211,11 @@ class RouteCacheTest {
     void aConsumerGetsAFreshRouteOrElseTheCachedOne() {
         AtomicLong nowNs = new AtomicLong();
         RouteCache routes = new RouteCache(
-                new NameServers(connections, List.of(server.address())), connections, nowNs::get, 60_000);
+                new NameServers(connections, List.of(server.address())),
+                connections,
+                nowNs::get,
+                new ServerClock(System::currentTimeMillis),
+                60_000);
         serve(1);
         assertThat(routes.readable("t").join()).hasSize(1);
         serve(3);
@@ -237,8 +253,12 @@ class RouteCacheTest {
 
     @Test
     void aBrokerThatIsUnreachableIsLookedUpAgainLongBeforeItsRouteIsOld() {
-        RouteCache timeless =
-                new RouteCache(new NameServers(connections, List.of(server.address())), connections, () -> 0, 60_000);
+        RouteCache timeless = new RouteCache(
+                new NameServers(connections, List.of(server.address())),
+                connections,
+                () -> 0,
+                new ServerClock(System::currentTimeMillis),
+                60_000);
         serveRouteTo(new HostPort("127.0.0.1", 1));
         assertThat(timeless.readable("t").join()).hasSize(1);
         assertThatThrownBy(() -> new Call(1, "ask", 60_000)

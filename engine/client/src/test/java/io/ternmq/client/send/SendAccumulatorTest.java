@@ -11,6 +11,7 @@ import io.ternmq.SendReceipt;
 import io.ternmq.client.message.Bodies;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.route.ServerClock;
 import io.ternmq.client.wire.ConnectionLimits;
 import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
@@ -55,8 +56,12 @@ class SendAccumulatorTest {
                     Optional.empty(),
                     Optional.empty()),
             () -> 0);
-    private final RouteCache routes =
-            new RouteCache(new NameServers(connections, List.of(server.address())), connections, () -> 0, 1_000);
+    private final RouteCache routes = new RouteCache(
+            new NameServers(connections, List.of(server.address())),
+            connections,
+            () -> 0,
+            new ServerClock(System::currentTimeMillis),
+            1_000);
     private final SendClient client =
             new SendClient(new SendContext("producers", 1_000, routes), new Bodies(COMPRESSED_FROM_BYTES), () -> 7);
     private final List<String> log = Collections.synchronizedList(new ArrayList<>());

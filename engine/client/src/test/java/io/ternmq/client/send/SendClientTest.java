@@ -9,6 +9,7 @@ import io.ternmq.UnsupportedException;
 import io.ternmq.client.message.Bodies;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.route.ServerClock;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.LocalBroker;
 import io.ternmq.client.wire.LocalServer;
@@ -35,7 +36,11 @@ class SendClientTest {
     private final TurnedConnections time = new TurnedConnections();
     private final Connections connections = time.open();
     private final RouteCache routeCache = new RouteCache(
-            new NameServers(connections, List.of(server.address())), connections, System::nanoTime, 5_000);
+            new NameServers(connections, List.of(server.address())),
+            connections,
+            System::nanoTime,
+            new ServerClock(System::currentTimeMillis),
+            5_000);
     private final SendClient sendClient = new SendClient(
             new SendContext("producers", 2_000, routeCache), new Bodies(4_096), System::currentTimeMillis);
 

@@ -9,6 +9,7 @@ import io.ternmq.SendReceipt;
 import io.ternmq.TransactionChecker.Decision;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.route.ServerClock;
 import io.ternmq.client.send.PreparedMessage;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.LocalBroker;
@@ -30,7 +31,11 @@ class EndTransactionClientTest {
     private final TurnedConnections time = new TurnedConnections();
     private final Connections connections = time.open();
     private final RouteCache routeCache = new RouteCache(
-            new NameServers(connections, List.of(server.address())), connections, System::nanoTime, 5_000);
+            new NameServers(connections, List.of(server.address())),
+            connections,
+            System::nanoTime,
+            new ServerClock(System::currentTimeMillis),
+            5_000);
     private final EndTransactionClient endTransactionClient = new EndTransactionClient(routeCache, 300, () -> {});
 
     @AfterEach

@@ -146,7 +146,7 @@ public final class JdbcConsumers implements AutoCloseable {
                         .thenCompose(begun ->
                                 assignor.join(group, Processes.Registration.of(options, name, clock.nowMs()), events))
                         .thenApply(assigned -> new JdbcMember(
-                                name, group, options, assignor, failed, assigned, wanted, engine.clock())));
+                                name, group, options, assignor, failed, assigned, wanted, engine.queueClock())));
     }
 
     public CompletableFuture<OptionalLong> committed(String group, Partition partition) {

@@ -34,6 +34,15 @@ public record OutboxSettings(String name, String address, boolean relays, List<S
                         .toList());
     }
 
+    /** Removes the setting {@code open} from the map, and returns whether the tables are created only when needed. */
+    public static boolean takeIsOnDemand(Map<String, String> settings) {
+        String open = take(settings, "open", "at-start");
+        if (!open.equals("at-start") && !open.equals("on-demand")) {
+            throw new IllegalArgumentException("outbox.open: '" + open + "' (expected: at-start or on-demand)");
+        }
+        return open.equals("on-demand");
+    }
+
     private static String take(Map<String, String> settings, String name, String otherwise) {
         return Objects.requireNonNullElse(settings.remove(name), otherwise);
     }

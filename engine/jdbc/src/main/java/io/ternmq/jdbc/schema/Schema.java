@@ -177,8 +177,15 @@ public final class Schema {
                 upgradeMySql(connection, from);
             }
         } catch (SQLException e) {
-            if (!SqlFailures.isForbidden(e) || version(connection) < SchemaScripts.VERSION_MIN) {
+            if (!SqlFailures.isForbidden(e)) {
                 throw e;
+            }
+            if (version(connection) < SchemaScripts.VERSION_MIN) {
+                throw new SQLException(
+                        e.getMessage() + ". Have the tables created by the script that this prints: " + printCommand(0),
+                        e.getSQLState(),
+                        e.getErrorCode(),
+                        e);
             }
             LOG.warn("The schema '{}…' could not be upgraded: {}", prefix, e.getMessage());
         }

@@ -10,6 +10,7 @@ public final class DatabaseClock {
 
     private static final long EARLY_MS_MAX = 10;
     private static final long LATE_MS_MAX = 1_000;
+    private static final long ERROR_MS_MAX = 250;
 
     private final LongSupplier nanoTime;
     private volatile Sample sample;
@@ -42,6 +43,12 @@ public final class DatabaseClock {
     public long nowMs() {
         Sample last = sample;
         return last.databaseMs() + TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - last.nanos());
+    }
+
+    /** Like {@link #nowMs}, but prefers the local time if the two differ by no more than an estimate can be wrong. */
+    public long nowMsUnlessClose(long localMs) {
+        long estimateMs = nowMs();
+        return Math.abs(estimateMs - localMs) <= ERROR_MS_MAX ? localMs : estimateMs;
     }
 
     /** Returns the milliseconds since the last sample, including any time this process was paused. */

@@ -225,8 +225,8 @@ class PartitionCursorTest {
                 }
             }
 
-            List<Long> received =
-                    positions(cursor.receive(countMax, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.ALL, perKeyMax));
+            List<Long> received = positions(
+                    cursor.receive(countMax, nowMs, LEASE_MS, PartitionCursorTest::all, Ordering.ALL, perKeyMax));
 
             assertThat(received).isSorted().isSubsetOf(allowed).hasSizeLessThanOrEqualTo(countMax);
             allowed.stream()

@@ -65,7 +65,7 @@ record ApiHealth(Engine engine, @Nullable TransactionOutbox outbox) {
     }
 
     private CompletableFuture<List<HealthProblem>> checkOutbox() {
-        if (outbox == null) {
+        if (outbox == null || !outbox.isOpen()) {
             return CompletableFuture.completedFuture(List.of());
         }
         HealthProblem silent = ProblemKind.OUTBOX_UNAVAILABLE

@@ -260,7 +260,7 @@ public final class TranslatedAdmin implements Admin {
 
     @Override
     public Optional<Lag> outboxLag() {
-        return Optional.ofNullable(outbox).map(TransactionOutbox::lag);
+        return Optional.ofNullable(outbox).filter(TransactionOutbox::isOpen).map(TransactionOutbox::lag);
     }
 
     @Override

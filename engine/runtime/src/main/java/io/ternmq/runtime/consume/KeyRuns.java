@@ -68,7 +68,9 @@ final class KeyRuns {
         return packed;
     }
 
-    /** Splits messages into runs, in the order of their first messages. One that waits for no other is a run of its own. */
+    /**
+     * Splits messages into runs, in the order of their first messages. One that waits for no other is a run of its own.
+     */
     static List<List<HeldMessage>> split(List<HeldMessage> messages, Ordering ordering) {
         List<List<HeldMessage>> runs = new ArrayList<>();
         Map<Partition, Map<String, List<HeldMessage>>> byPartition = new HashMap<>();

@@ -86,7 +86,7 @@ final class LeaseProcessor {
     private List<HeldMessage> withoutExpired(List<HeldMessage> messages) {
         List<HeldMessage> live = new ArrayList<>(messages.size());
         for (HeldMessage each : messages) {
-            if (each.message().hasExpired(topic.topic(), each.batch().engine().clock())) {
+            if (each.message().hasExpired(topic.topic(), each.batch().engine().queueClock())) {
                 each.deadLetter(MessageExpiry.FAILURE);
             } else {
                 live.add(each);

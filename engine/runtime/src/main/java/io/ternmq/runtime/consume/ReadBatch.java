@@ -132,8 +132,8 @@ final class ReadBatch {
 
     /** In the retry topic, only the message itself names the topic that its consumer has subscribed to. */
     private boolean hasExpired(StoredMessage message, TopicPlan topic) {
-        return message.hasExpired(topic.topic(), engine.clock())
-                && message.hasExpired(message.partition().topic(), engine.clock());
+        return message.hasExpired(topic.topic(), engine.queueClock())
+                && message.hasExpired(message.partition().topic(), engine.queueClock());
     }
 
     private synchronized boolean isStopping() {

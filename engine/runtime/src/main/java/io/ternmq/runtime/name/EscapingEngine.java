@@ -387,6 +387,16 @@ public final class EscapingEngine implements Engine {
     }
 
     @Override
+    public InstantSource queueClock() {
+        return engine.queueClock();
+    }
+
+    @Override
+    public boolean canJoin(Object resource) {
+        return engine.canJoin(resource);
+    }
+
+    @Override
     public long nanoTime() {
         return engine.nanoTime();
     }

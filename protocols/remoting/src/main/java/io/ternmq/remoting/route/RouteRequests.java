@@ -98,6 +98,9 @@ public final class RouteRequests {
         }
         exchange.succeed(JsonObjectBody.of(SendRequest.ATOMIC_LISTS, isRocketMq ? null : true)
                 .with(MessageExpiry.ROUTE_FIELD, isRocketMq ? null : routes.offers(Feature.MESSAGE_EXPIRY))
+                .with(
+                        MessageExpiry.TIME_FIELD,
+                        isRocketMq ? null : exchange.messaging().node().timeMs())
                 .with("brokerDatas", brokers)
                 .with("filterServerTable", Map.of())
                 .with("orderTopicConf", isMerged ? null : routes.partitionOrder(topic))

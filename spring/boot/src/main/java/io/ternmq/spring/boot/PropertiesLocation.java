@@ -11,12 +11,16 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanNotOfRequiredTypeException;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
+import org.springframework.util.ClassUtils;
 
 /** Locates queues from the configuration properties. */
 final class PropertiesLocation implements QueueLocation {
 
     /** The address of a queue in the application's {@link DataSource}. */
     private static final String OWN_DATABASE = "jdbc:";
+
+    private static final boolean HAS_DATABASE_ENGINE =
+            ClassUtils.isPresent("io.ternmq.jdbc.JdbcProvider", PropertiesLocation.class.getClassLoader());
 
     private final BeanFactory beans;
 
@@ -43,17 +47,31 @@ final class PropertiesLocation implements QueueLocation {
         // A queue in the application's database is its own outbox.
         if (properties.transactions() == ConnectionProperties.Transactions.OUTBOX
                 && !address.strip().equals(OWN_DATABASE)) {
-            DataSource outbox = dataSource("transactions: outbox", properties.dataSource());
-            if (!connection.isEmpty() && !properties.settings().containsKey("outbox.name")) {
-                builder.set("outbox.name", "outbox-" + connection);
+            return withOutbox(
+                    connection, properties, builder, dataSource("transactions: outbox", properties.dataSource()));
+        }
+        if (properties.transactions() == null && !address.strip().startsWith(OWN_DATABASE) && HAS_DATABASE_ENGINE) {
+            DataSource found = properties.dataSource() == null
+                    ? beans.getBeanProvider(DataSource.class).getIfUnique()
+                    : dataSource("data-source", properties.dataSource());
+            if (found != null) {
+                builder.set("outbox.open", properties.settings().getOrDefault("outbox.open", "on-demand"));
+                return withOutbox(connection, properties, builder, found);
             }
-            return new Located(builder.outbox(outbox), Optional.of(outbox));
         }
         if (!address.strip().equals(OWN_DATABASE)) {
             return new Located(builder, Optional.empty());
         }
         DataSource dataSource = dataSource("address: 'jdbc:'", properties.dataSource());
         return new Located(builder.using(dataSource), Optional.of(dataSource));
+    }
+
+    private static Located withOutbox(
+            String connection, ConnectionProperties properties, TernMQBuilder builder, DataSource database) {
+        if (!connection.isEmpty() && !properties.settings().containsKey("outbox.name")) {
+            builder.set("outbox.name", "outbox-" + connection);
+        }
+        return new Located(builder.outbox(database), Optional.of(database));
     }
 
     private DataSource dataSource(String setting, @Nullable String name) {

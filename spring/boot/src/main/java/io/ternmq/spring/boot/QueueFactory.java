@@ -125,16 +125,18 @@ final class QueueFactory {
         ProducerBuilder producer = queue.producer()
                 .timeout(properties.producer().timeout())
                 .attempts(properties.producer().attempts());
-        if (properties.producer().lane() != null) {
-            producer.lane(properties.producer().lane());
-        }
-        TernTemplate template = new TernTemplate(queue).by(producer.open()).converting(converters());
+        String lane = properties.producer().lane();
+        TernTemplate plain = new TernTemplate(queue).converting(converters()).checking(beans);
+        TernTemplate template = lane == null
+                ? plain.by(producer.open())
+                : plain.by(producer.lane(lane).open(), lane);
         Object dataSource = dataSources.get(connection);
         Transactions transactions = properties.transactions();
-        if (transactions == null
-                || ((transactions == Transactions.JOINED || transactions == Transactions.OUTBOX)
-                        && dataSource != null)) {
-            return dataSource != null ? template.joining(dataSource) : template;
+        if (transactions == null) {
+            return dataSource == null ? template : template.joining(dataSource).inTransactions(TransactionMode.AUTO);
+        }
+        if ((transactions == Transactions.JOINED || transactions == Transactions.OUTBOX) && dataSource != null) {
+            return template.joining(dataSource);
         }
         if (transactions == Transactions.JOINED) {
             throw new IllegalStateException("ternmq.transactions: joined with the address '" + properties.address()

@@ -1,6 +1,7 @@
 package io.ternmq.spring.cloud;
 
 import io.ternmq.TernMQ;
+import io.ternmq.spring.TernTemplate;
 import io.ternmq.spring.boot.TernMQAutoConfiguration;
 import io.ternmq.spring.listener.TernListenerRegistry;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -23,6 +24,8 @@ public final class BinderConfiguration {
 
     @Bean
     TopicBinder ternMQBinder(TernMQ queue, TernListenerRegistry listeners, ApplicationContext context) {
-        return new TopicBinder(queue, listeners, new AckModes(context));
+        TernTemplate template = context.getBeanProvider(TernTemplate.class)
+                .getIfUnique(() -> new TernTemplate(queue).checking(context));
+        return new TopicBinder(template, listeners, new AckModes(context));
     }
 }

@@ -1,6 +1,6 @@
 package io.ternmq.spring.cloud;
 
-import io.ternmq.TernMQ;
+import io.ternmq.spring.TernTemplate;
 import io.ternmq.spring.listener.TernListenerRegistry;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,13 +22,13 @@ final class TopicBinder
                 ExtendedConsumerProperties<AckMode>, ExtendedProducerProperties<Object>, TopicProvisioner>
         implements ExtendedPropertiesBinder<MessageChannel, AckMode, Object> {
 
-    private final TernMQ queue;
+    private final TernTemplate template;
     private final TernListenerRegistry listeners;
     private final AckModes ackModes;
 
-    TopicBinder(TernMQ queue, TernListenerRegistry listeners, AckModes ackModes) {
+    TopicBinder(TernTemplate template, TernListenerRegistry listeners, AckModes ackModes) {
         super(BinderHeaders.STANDARD_HEADERS, new TopicProvisioner());
-        this.queue = queue;
+        this.template = template;
         this.listeners = listeners;
         this.ackModes = ackModes;
     }
@@ -59,9 +59,7 @@ final class TopicBinder
             ProducerDestination destination,
             ExtendedProducerProperties<Object> properties,
             @Nullable MessageChannel errors) {
-        return message -> {
-            var unused = queue.send(StreamMessageMapper.outgoing(destination.getName(), message));
-        };
+        return message -> template.send(StreamMessageMapper.outgoing(destination.getName(), message));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.ternmq.spring.config;
 
 import io.ternmq.TernMQ;
 import io.ternmq.spring.TernTemplate;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -10,7 +11,7 @@ import org.springframework.context.annotation.Configuration;
 final class TemplateConfiguration {
 
     @Bean
-    TernTemplate ternTemplate(TernMQ queue) {
-        return new TernTemplate(queue);
+    TernTemplate ternTemplate(TernMQ queue, ListableBeanFactory beans) {
+        return new TernTemplate(queue).checking(beans);
     }
 }

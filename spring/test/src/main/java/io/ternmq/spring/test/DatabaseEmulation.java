@@ -47,6 +47,7 @@ final class DatabaseEmulation {
     TernMQ decorate(TernMQ memory) {
         return proxy(TernMQ.class, memory, (self, method, arguments) -> switch (method.getName()) {
             case "joining" -> new JoinedProducer(memory, arguments[0], converters);
+            case "canJoin" -> true;
             case "once" -> once((ReceivedMessage) arguments[0], arguments[1]);
             case "handleOnce" ->
                 TransactionOutcome.withinHandleOnce(() -> InvocationHandler.invokeDefault(self, method, arguments));

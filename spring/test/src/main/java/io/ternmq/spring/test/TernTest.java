@@ -9,6 +9,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.annotation.Import;
+import org.springframework.test.context.TestPropertySource;
 
 /**
  * Replaces an application's queues with in-memory ones during a test, regardless of {@code ternmq.address}. It adds
@@ -34,7 +35,7 @@ import org.springframework.context.annotation.Import;
  * }
  * }</pre>
  *
- * <p>After each test, its delayed messages, retries and backlog are discarded. If the address is a database,
+ * <p>After each test, its delayed messages, retries and backlog are discarded. With a database or an outbox,
  * {@code joining} and {@code once} work within Spring transactions, and features that the database engine lacks are
  * rejected. Test slices such as {@code @DataJpaTest} get the queue and the template too.
  */
@@ -45,4 +46,5 @@ import org.springframework.context.annotation.Import;
 @Import(TernTestConfiguration.class)
 @ImportAutoConfiguration
 @ExtendWith(TestIsolation.class)
+@TestPropertySource(properties = "ternmq.console.enabled=false") // it cannot show an emulated database
 public @interface TernTest {}

@@ -46,8 +46,9 @@ final class TestQueues implements QueueLocation {
 
     @Override
     public Located find(String connection, ConnectionProperties properties) {
-        // An outbox joins transactions as a queue in the database does.
-        String address = properties.transactions() == ConnectionProperties.Transactions.OUTBOX
+        // An outbox, which is the default, joins transactions as a queue in the database does.
+        String address = properties.transactions() == null
+                        || properties.transactions() == ConnectionProperties.Transactions.OUTBOX
                 ? "jdbc:"
                 : Objects.requireNonNullElse(properties.address(), "").strip();
         TestQueue queue = new TestQueue();

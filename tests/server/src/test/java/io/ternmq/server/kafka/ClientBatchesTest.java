@@ -1,17 +1,17 @@
 package io.ternmq.server.kafka;
 
-import io.ternmq.Lease;
-import io.ternmq.Receiver;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Filter;
+import io.ternmq.Lease;
 import io.ternmq.Message;
 import io.ternmq.Producer;
 import io.ternmq.Reader;
 import io.ternmq.ReceivedMessage;
+import io.ternmq.Receiver;
 import io.ternmq.SendReceipt;
 import io.ternmq.StartAt;
 import io.ternmq.Subscription;
@@ -297,12 +297,14 @@ class ClientBatchesTest {
                 List<Lease> held = new ArrayList<>();
                 int expected = hasKeys ? COUNT / 2 + 1 : COUNT;
                 repeatUntil(() -> {
-                    held.addAll(receiver.receive(COUNT, PATIENCE, POLL));
+                    held.addAll(receiver.receive(32, PATIENCE, POLL));
                     return held.size() >= expected;
                 });
 
-                assertThat(held).hasSize(expected).allMatch(lease -> lease.message().attempt() == 1);
-                assertThat(receiver.receive(COUNT, PATIENCE, POLL)).isEmpty();
+                assertThat(held)
+                        .hasSize(expected)
+                        .allMatch(lease -> lease.message().attempt() == 1);
+                assertThat(receiver.receive(32, PATIENCE, POLL)).isEmpty();
             }
         }
     }

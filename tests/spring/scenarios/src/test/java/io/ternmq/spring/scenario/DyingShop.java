@@ -94,7 +94,7 @@ class DyingShop {
                         "outbox",
                         relayed,
                         "after-commit",
-                        other,
+                        other.inTransactions(TransactionMode.AFTER_COMMIT),
                         "prepared",
                         other.inTransactions(TransactionMode.PREPARED),
                         "immediate",

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.ternmq.Message;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.TernMQ;
+import io.ternmq.TransactionChecker;
 import io.ternmq.spring.Acknowledgement;
 import io.ternmq.spring.TernHeaders;
 import java.time.Duration;
@@ -17,14 +18,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cloud.stream.function.StreamBridge;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.messaging.support.MessageBuilder;
+import org.springframework.transaction.support.TransactionTemplate;
 import reactor.core.publisher.Flux;
 
 /** A function of Spring Cloud Stream between two topics. */
@@ -102,18 +104,44 @@ class StreamTest {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void aReactiveFunctionWithoutAnAckModeStartsWithAWarning(CapturedOutput log) {
-        String warning = "collectAll-in-0.consumer.ack-mode is not set";
+    void aReactiveFunctionDoesNotStartWithoutAnAckMode() {
         startReactive("auto").close();
-        assertThat(log.getAll()).doesNotContain(warning);
 
-        try (ConfigurableApplicationContext application = startReactive("")) {
-            application.getBean(TernMQ.class).send(Message.to("orders").body("good"));
-            await().atMost(Duration.ofSeconds(25))
-                    .until(() -> application.getBean(Reactive.class).received.size() == 1);
+        assertThatThrownBy(() -> startReactive("").close())
+                .hasStackTraceContaining("collectAll-in-0.consumer.ack-mode: ''");
+    }
+
+    @SpringBootConfiguration
+    @WithoutDatabase
+    static class Bridging {
+        @Bean
+        TransactionChecker checker() {
+            return message -> TransactionChecker.Decision.UNKNOWN;
         }
-        assertThat(log.getAll()).containsOnlyOnce(warning);
+    }
+
+    @Test
+    void aRollbackDropsWhatTheBridgeHasSent() {
+        try (var application = SpringApplication.run(
+                Bridging.class, "--ternmq.address=mem:", "--spring.main.web-application-type=none")) {
+            StreamBridge bridge = application.getBean(StreamBridge.class);
+            TernMQ queue = application.getBean(TernMQ.class);
+            queue.admin().putTopic("orders", 1);
+            var transactions = new TransactionTemplate(
+                    new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
+
+            transactions.executeWithoutResult(status -> {
+                bridge.send("orders", "rolled back");
+                status.setRollbackOnly();
+            });
+            transactions.executeWithoutResult(status -> bridge.send("orders", "placed"));
+
+            try (var reader = queue.reader("orders").open()) {
+                assertThat(reader.read(10, Duration.ofSeconds(25)))
+                        .extracting(ReceivedMessage::text)
+                        .containsExactly("placed");
+            }
+        }
     }
 
     @Test

@@ -35,6 +35,7 @@ import org.springframework.transaction.annotation.Transactional;
             "spring.application.name=bookshop",
             "ternmq.address=jdbc:",
             "ternmq.connections.later.address=mem:",
+            "ternmq.connections.later.transactions=after-commit",
             "ternmq.connections.prepared.address=mem:",
             "ternmq.connections.prepared.transactions=prepared"
         })

@@ -199,7 +199,11 @@ class TransactionMatrixTest {
     void exactlyTheMessagesOfTheModelArrive(Engine engine, Manager manager, boolean autoCommit) {
         try (Setup setup = new Setup(engine, manager, autoCommit)) {
             for (TransactionMode mode : TransactionMode.values()) {
-                if (mode != TransactionMode.JOINED || engine.isDatabase()) {
+                boolean joins = mode == TransactionMode.JOINED;
+                // To save time, the default mode runs on one engine that it joins, and on one where it prepares.
+                boolean isSkipped =
+                        mode == TransactionMode.AUTO && engine != Engine.MEMORY && engine != Engine.POSTGRESQL;
+                if (!isSkipped && (!joins || engine.isDatabase())) {
                     check(setup, mode);
                 }
             }
@@ -212,7 +216,7 @@ class TransactionMatrixTest {
         TernTemplate template = setup.template(mode);
         List<CompletableFuture<Interpreter>> runs = Stream.of(true, false)
                 .map(isTracked -> new Interpreter(
-                        setup.manager(isTracked || mode == TransactionMode.JOINED),
+                        setup.manager(isTracked || mode == TransactionMode.JOINED || mode == TransactionMode.AUTO),
                         setup.manager == Manager.JDBC,
                         template,
                         topic,
