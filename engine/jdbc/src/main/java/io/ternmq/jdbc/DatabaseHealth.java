@@ -30,7 +30,7 @@ record DatabaseHealth(
         JdbcTopics topics,
         BackgroundFailures failures,
         DatabaseSetup setup,
-        Session.Work<List<HealthProblem>> consumerProblems,
+        List<Session.Work<List<HealthProblem>>> sources,
         ProblemList problems) {
     private static final String SOURCE = "database";
 
@@ -82,7 +82,9 @@ record DatabaseHealth(
             found.add(ProblemKind.RETENTION_BLOCKED.at(
                     "", "old messages: not deleted although all log tables are in use"));
         }
-        found.addAll(consumerProblems.run(connection));
+        for (Session.Work<List<HealthProblem>> source : sources) {
+            found.addAll(source.run(connection));
+        }
         return found;
     }
 }

@@ -31,7 +31,7 @@ public final class DatabaseTools implements AutoCloseable {
      */
     public static DatabaseTools open(String url, Map<String, String> settings) {
         return new DatabaseTools(JdbcProvider.engine(
-                Address.parse(url), OpenOptions.NONE, JdbcSettings.of(settings).withoutRetention(), database -> {}));
+                Address.parse(url), OpenOptions.NONE, JdbcSettings.of(settings).as(JdbcSettings.Role.TOOL), database -> {}));
     }
 
     /**
@@ -43,13 +43,13 @@ public final class DatabaseTools implements AutoCloseable {
         return new DatabaseTools(JdbcProvider.engine(
                 Address.parse(url),
                 OpenOptions.NONE,
-                JdbcSettings.of(settings).withoutRetention(),
+                JdbcSettings.of(settings).as(JdbcSettings.Role.TOOL),
                 Database::requireNothingHidden));
     }
 
     /** Like {@link #open}, for the tables of an outbox. It leaves their due messages to the outbox's relay. */
     public static DatabaseTools openOutbox(String url, Map<String, String> settings) {
-        JdbcSettings parsed = JdbcSettings.of(settings).withoutRetention().withoutMoving();
+        JdbcSettings parsed = JdbcSettings.of(settings).as(JdbcSettings.Role.TOOL).withoutMoving();
         return new DatabaseTools(JdbcProvider.engine(Address.parse(url), OpenOptions.NONE, parsed, database -> {}));
     }
 

@@ -33,6 +33,9 @@ import io.ternmq.jdbc.message.RowOrigin;
 import io.ternmq.jdbc.outbox.OutboxParts;
 import io.ternmq.jdbc.read.LogPoller;
 import io.ternmq.jdbc.read.LogTableReader;
+import io.ternmq.jdbc.retention.RetentionLease;
+import io.ternmq.jdbc.retention.RetentionStatus;
+import io.ternmq.jdbc.retention.StoredRetention;
 import io.ternmq.jdbc.retention.TopicExpiry;
 import io.ternmq.jdbc.schedule.DatabaseSchedules;
 import io.ternmq.jdbc.send.Appender;
@@ -126,7 +129,7 @@ public final class JdbcEngine implements Engine {
     private final ProblemList problems;
     private final Limits limits;
     private final DatabaseHealth health;
-    private final JdbcRetention jdbcRetention;
+    private final RetentionStatus retentionStatus;
     private final AdminParts adminParts;
     private final OutboxParts outboxParts;
     private @Nullable ServerAdmin serverAdmin;
@@ -186,6 +189,9 @@ public final class JdbcEngine implements Engine {
         var jobs = new JobSends(recalling, new JobRows(qualified, waiting), mover, databaseClock, this::schedule);
         var olderProcesses = new OlderProcesses(checkpointing, dialect, database.olderProcesses());
         every(settings.heartbeat(), olderProcesses::refresh);
+        var retention = new StoredRetention(dialect, settings.retention());
+        this.retentionStatus = new RetentionStatus(retention);
+        startRetention(retention, process, settings);
         this.sends = new JdbcSends(
                 topics,
                 appender,
@@ -195,9 +201,10 @@ public final class JdbcEngine implements Engine {
                 mover,
                 transactions,
                 olderProcesses,
+                retentionStatus,
                 databaseClock,
                 clock);
-        this.offsetReads = new OffsetReads(!settings.deletes(), reading, log, tail, topics, this::schedule);
+        this.offsetReads = new OffsetReads(settings.role() != JdbcSettings.Role.APPLICATION, reading, log, tail, topics, this::schedule);
         this.requests = new JdbcRequestReply(topics, reading, log, tail, appender, this::schedule, process.hashCode());
         this.consumers = new JdbcConsumers(
                 new JdbcConsumers.Dependencies(
@@ -219,7 +226,7 @@ public final class JdbcEngine implements Engine {
         this.problems = new ProblemList(clock::millis, new ProblemLog());
         problems.watch(() -> LimitRules.check(List.of(limits)));
         this.health = new DatabaseHealth(
-                appending, checkpointing, dialect, topics, failures, database.setup(), consumers::problems, problems);
+                appending, checkpointing, dialect, topics, failures, database.setup(), List.of(consumers::problems, retentionStatus::problems), problems);
         problems.watch(database.setup()::problems);
         every(INSPECTION_EVERY, () -> {
             var unused = checkpointing.run(
@@ -248,16 +255,12 @@ public final class JdbcEngine implements Engine {
                 mover,
                 delayed,
                 schedules.service(),
-                new TopicExpiry(dialect, settings.retention(), nanoTime),
+                new TopicExpiry(retention, nanoTime),
+                retentionStatus,
                 health::check,
                 problems);
         this.outboxParts = new OutboxParts(
                 appending, checkpointing, reading, dialect, topics, consumers, state, failures, nanoTime);
-        this.jdbcRetention =
-                new JdbcRetention(dialect, process, settings.retention(), settings.truncates(dialect), nanoTime);
-        if (settings.deletes()) {
-            retainPeriodically(() -> jdbcRetention.enforce(checkpointing, background));
-        }
         if (options.transactions().isPresent()) {
             String group = options.transactions().get().producerGroup();
             every(
@@ -285,18 +288,36 @@ public final class JdbcEngine implements Engine {
         return new DatabaseAdmin(adminParts, timeout);
     }
 
-    /** Enables per-topic retention in a process that does not apply the default retention. */
-    void enforceTopicRetention() {
-        retainPeriodically(() -> jdbcRetention.enforceTopics(background));
+    /** The first steps precede this process's first send, because that looks up its topic in the same session. */
+    private void startRetention(StoredRetention stored, String process, JdbcSettings settings) {
+        if (settings.role() != JdbcSettings.Role.TOOL) {
+            var lease = new RetentionLease(
+                    stored, process, settings.explicitRetention(), settings.role() == JdbcSettings.Role.APPLICATION);
+            var retention = new JdbcRetention(stored, settings.truncates(stored.dialect()), nanoTime);
+            var unused = checkpointing.run("storing the retention settings", lease::prepare); // each turn repeats it
+            every(
+                    RETENTION_EVERY,
+                    () -> background.execute(() -> {
+                        retention.enforce(lease, checkpointing, background);
+                        background.disconnect();
+                    }));
+        }
+        refreshRetentionStatus();
+        every(RETENTION_EVERY, this::refreshRetentionStatus);
+        every(settings.heartbeat(), () -> {
+            if (retentionStatus.isAnyBlocked()) {
+                refreshRetentionStatus();
+            }
+        });
     }
 
-    private void retainPeriodically(Runnable retention) {
-        every(
-                RETENTION_EVERY,
-                () -> background.execute(() -> {
-                    retention.run();
-                    background.disconnect();
-                }));
+    private void refreshRetentionStatus() {
+        var unused = checkpointing.run("reading the overdue backlogs", retentionStatus::refresh);
+    }
+
+    /** Returns the queue's retention time, as it was stored within the last minute. */
+    long retentionMs() {
+        return retentionStatus.timeMs();
     }
 
     /** Rows that were sent in a transaction wait for this, if the tables were emptied. The heartbeat logs failures. */
@@ -449,7 +470,7 @@ public final class JdbcEngine implements Engine {
     @Override
     public CompletableFuture<HalfMessageHandle> prepare(Partition partition, OutgoingMessage message) {
         return Futures.of(() -> prepared.prepare(
-                sends.target(partition, message.message()),
+                sends.admit(partition, message.message()),
                 options.transactions().orElseThrow().producerGroup(),
                 message.id(),
                 sends.row(message, Map.of()),
@@ -539,7 +560,7 @@ public final class JdbcEngine implements Engine {
     public CompletableFuture<Boolean> startedBeforeTopic(String group, String topic, List<Partition> partitions) {
         return partitions.isEmpty()
                 ? topics.getOrCreate(topic).thenApply(created -> true)
-                : CompletableFuture.completedFuture(false);
+                : consumers.beforeLateStart(topic).thenApply(marked -> false);
     }
 
     @Override

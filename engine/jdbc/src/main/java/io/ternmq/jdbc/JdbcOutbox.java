@@ -171,7 +171,7 @@ final class JdbcOutbox implements TransactionOutbox {
                 NameEscaping.escapeGroup(group),
                 message.asStored().partition().topic(),
                 message.id());
-        return engine.once(SentId.of(0, id, onceWindowMs), resource);
+        return engine.once(SentId.of(0, id, Math.max(onceWindowMs, engine.retentionMs())), resource);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.ternmq.jdbc;
 import io.ternmq.TernMQ;
 import io.ternmq.engine.TransactionOutbox;
 import io.ternmq.jdbc.outbox.OutboxSettings;
+import io.ternmq.jdbc.retention.StoredRetention;
 import io.ternmq.jdbc.sql.SqlFailures;
 import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.runtime.EngineMQ;
@@ -88,13 +89,12 @@ public final class JdbcProvider implements EngineProvider {
     }
 
     /**
-     * Opens the queue for a server. The server always applies per-topic retention. It applies the default retention
-     * only if {@code retention.time} is set, because it cannot know which value the applications use.
+     * Opens the queue for a server. Without {@code retention.time}, it applies only per-topic retention to a queue that
+     * no application of this version has opened, because earlier versions did not store their time.
      */
     public static JdbcEngine openForServer(String url, String instance, Map<String, String> settings) {
         JdbcSettings parsed = JdbcSettings.of(settings);
-        boolean knowsRetention = settings.containsKey("retention.time");
-        JdbcEngine engine = engine(
+        return engine(
                 Address.parse(url),
                 new OpenOptions(
                         instance,
@@ -105,11 +105,7 @@ public final class JdbcProvider implements EngineProvider {
                         List.of(),
                         Optional.empty(),
                         settings),
-                knowsRetention ? parsed : parsed.withoutRetention());
-        if (!knowsRetention) {
-            engine.enforceTopicRetention();
-        }
-        return engine;
+                settings.containsKey(StoredRetention.TIME) ? parsed : parsed.as(JdbcSettings.Role.SERVER));
     }
 
     static JdbcEngine engine(Address address, OpenOptions options, JdbcSettings settings) {

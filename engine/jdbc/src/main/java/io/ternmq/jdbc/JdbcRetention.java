@@ -2,17 +2,21 @@ package io.ternmq.jdbc;
 
 import io.ternmq.TernMQException;
 import io.ternmq.admin.common.DiscardReason;
+import io.ternmq.jdbc.consume.LateStarts;
+import io.ternmq.jdbc.retention.PinnedTopics;
+import io.ternmq.jdbc.retention.RetentionLease;
+import io.ternmq.jdbc.retention.StoredRetention;
 import io.ternmq.jdbc.retention.TopicExpiry;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.SqlTransaction;
 import io.ternmq.jdbc.topic.DiscardRows;
+import io.ternmq.jdbc.topic.ResolvedMarks;
 import io.ternmq.protocol.limit.DutyCycle;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -22,8 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes old messages, one log table at a time. Whenever a sixth of the retention time has passed, all partitions
- * switch to the next log table. The oldest table is emptied once its last message has expired. Topics with their own retention are left to
- * {@link TopicExpiry}. Only one process does this work at a time.
+ * switch to the next log table. The oldest table is emptied once its last message has expired. Partitions that must keep
+ * a message of it are pinned first, and left to {@link TopicExpiry}. Only one process does this work at a time.
  */
 final class JdbcRetention {
 
@@ -31,13 +35,7 @@ final class JdbcRetention {
 
     private static final int TABLES_PER_RETENTION = 6;
 
-    private static final long LEASE_MS = 60_000;
-
-    /**
-     * How long a process keeps deleting after it has acquired the retention lease. It stops well before the lease
-     * expires and another process can take over.
-     */
-    private static final long TURN_NANOS = Duration.ofSeconds(40).toNanos();
+    private static final long TURN_NANOS = RetentionLease.TURN.toNanos();
 
     /**
      * The minimum age at which the deduplication row of an acknowledged message is deleted. The row is kept in case a
@@ -54,8 +52,8 @@ final class JdbcRetention {
     private static final long DEAD_PROCESS_MS = Duration.ofDays(1).toMillis();
 
     private final Dialect dialect;
-    private final String process;
-    private final long retentionMs;
+    private final StoredRetention stored;
+    private final PinnedTopics pinned;
     private final LogTable table;
     private final TopicExpiry topics;
     private final LongSupplier nanoTime;
@@ -68,17 +66,17 @@ final class JdbcRetention {
     private boolean isUnfinished;
 
     /** The topics whose per-topic retention still has to be applied in this round. */
-    private final Deque<Integer> pendingTopics = new ArrayDeque<>();
+    private final Set<Integer> pendingTopics = new LinkedHashSet<>();
 
     private record LogRow(long number, long beganMs, long ageMs) {}
 
     /** @param truncates whether to empty tables by TRUNCATE instead of DELETE */
-    JdbcRetention(Dialect dialect, String process, Duration retention, boolean truncates, LongSupplier nanoTime) {
-        this.dialect = dialect;
-        this.process = process;
-        this.retentionMs = retention.toMillis();
+    JdbcRetention(StoredRetention stored, boolean truncates, LongSupplier nanoTime) {
+        this.dialect = stored.dialect();
+        this.stored = stored;
+        this.pinned = new PinnedTopics(stored, nanoTime);
         this.table = new LogTable(dialect, truncates, nanoTime);
-        this.topics = new TopicExpiry(dialect, retention, nanoTime);
+        this.topics = new TopicExpiry(stored, nanoTime);
         this.nanoTime = nanoTime;
         this.nextCleanupNanos = nanoTime.getAsLong();
     }
@@ -90,36 +88,35 @@ final class JdbcRetention {
      *     if there is nothing to do
      * @param background the session on whose thread this method is called
      */
-    void enforce(Session querying, Session background) {
+    void enforce(RetentionLease lease, Session querying, Session background) {
         try {
-            if (querying.submit("acquiring the retention lease", this::acquireLease)
-                    .join()) {
-                long beganNanos = nanoTime.getAsLong();
+            RetentionLease.Outcome outcome = querying.submit("acquiring the retention lease", lease::acquire)
+                    .join();
+            long beganNanos = nanoTime.getAsLong();
+            if (outcome == RetentionLease.Outcome.ACQUIRED) {
                 do {
                     background.call("deleting old messages", this::enforce);
                 } while (isUnfinished && !background.isClosed() && nanoTime.getAsLong() - beganNanos < TURN_NANOS / 2);
-                enforceTopics(background, true, beganNanos);
+            }
+            if (outcome != RetentionLease.Outcome.TAKEN) {
+                enforceTopics(background, outcome == RetentionLease.Outcome.ACQUIRED, beganNanos);
             }
         } catch (TernMQException | CompletionException e) {
             LOG.info("Failed to delete old messages, retrying later: {}", e.getMessage());
         }
     }
 
-    /** Applies only per-topic retention, for a process that does not know the default retention time. */
-    void enforceTopics(Session background) {
-        try {
-            enforceTopics(background, false, nanoTime.getAsLong());
-        } catch (TernMQException e) {
-            LOG.info("Failed to delete old messages, retrying later: {}", e.getMessage());
-        }
-    }
-
     /** Applies per-topic retention. Topics left over from the previous round come first, so that none is starved. */
     void enforceTopics(Session background, boolean hasLease, long beganNanos) {
-        Set<Integer> due = background.call("listing topics with a retention", topics::topics);
-        due.stream().filter(topic -> !pendingTopics.contains(topic)).toList().forEach(pendingTopics::add);
+        pendingTopics.addAll(background.call("listing topics with a retention", topics::topics));
+        for (boolean surveys = hasLease; surveys; ) {
+            PinnedTopics.Survey survey = background.call("counting overdue messages", pinned::survey);
+            pendingTopics.addAll(survey.due());
+            surveys = !survey.isComplete() && !background.isClosed() && nanoTime.getAsLong() - beganNanos < TURN_NANOS / 2;
+        }
         while (!pendingTopics.isEmpty() && !background.isClosed() && nanoTime.getAsLong() - beganNanos < TURN_NANOS) {
-            int topic = pendingTopics.remove();
+            int topic = pendingTopics.iterator().next();
+            pendingTopics.remove(topic);
             if (!background.call(
                     "deleting a topic's old messages", connection -> topics.enforce(connection, topic, hasLease))) {
                 pendingTopics.add(topic);
@@ -131,18 +128,9 @@ final class JdbcRetention {
         } while (!isDone && !background.isClosed() && nanoTime.getAsLong() - beganNanos < TURN_NANOS);
     }
 
-    private boolean acquireLease(Connection connection) throws SQLException {
-        return dialect.update(
-                        connection,
-                        "UPDATE tern_chore SET owner = ?, until = $now + " + LEASE_MS
-                                + " WHERE name IN ('keep', ?) AND until <= $now",
-                        process,
-                        TopicExpiry.LEASE)
-                > 0;
-    }
-
     boolean enforce(Connection connection) throws SQLException {
         isUnfinished = false;
+        long retentionMs = stored.timeMs(connection);
         List<LogRow> logs = dialect.query(
                 connection,
                 "SELECT number, began, $now FROM tern_logs ORDER BY number",
@@ -160,19 +148,23 @@ final class JdbcRetention {
             dialect.rollOver(connection, each.number(), newest.number());
         }
         if (logs.size() > 1 && logs.get(1).ageMs() > retentionMs) {
-            empty(connection, logs.get(0).number(), logs.get(1));
+            empty(connection, logs.get(0).number(), logs.get(1), retentionMs);
         }
         if (nanoTime.getAsLong() - nextCleanupNanos >= 0) {
             long beganNanos = nanoTime.getAsLong();
-            cleanUp(connection);
+            cleanUp(connection, retentionMs);
             long endNanos = nanoTime.getAsLong();
             nextCleanupNanos = endNanos + cleanups.pauseAfter(endNanos - beganNanos);
         }
         return true;
     }
 
-    private void empty(Connection connection, long number, LogRow next) throws SQLException {
-        Set<Integer> kept = topics.beforeEmptying(connection, number);
+    private void empty(Connection connection, long number, LogRow next, long retentionMs) throws SQLException {
+        if (!topics.pinHeld(connection, number)) {
+            isUnfinished = true;
+            return;
+        }
+        Set<Integer> kept = topics.keptIn(connection, number);
         String entry = number + ":[0-9]+ ?";
         dialect.update(
                 connection,
@@ -204,13 +196,14 @@ final class JdbcRetention {
                 && dialect.update(transaction, "DELETE FROM tern_logs WHERE number = ?", number) == 1;
     }
 
-    private void cleanUp(Connection connection) throws SQLException {
+    private void cleanUp(Connection connection, long retentionMs) throws SQLException {
         dialect.update(connection, "DELETE FROM tern_process WHERE until < $now - ?", DEAD_PROCESS_MS);
         if (dialect.appendsCheckpoints()) {
             dialect.update(connection, "DELETE FROM tern_beat WHERE until < $now - ?", DEAD_PROCESS_MS);
         }
         if (dialect.version() >= 3) {
             dialect.deleteUnlocked(connection, "tern_sent", Dialect.SENT_KEY, "until < (SELECT $now)");
+            new LateStarts(dialect).deleteUnused(connection);
         }
         dialect.deleteUnlocked(
                 connection,
@@ -218,12 +211,9 @@ final class JdbcRetention {
                 Dialect.ONCE_KEY,
                 "since < $now - " + DEDUP_RETENTION_MS + " AND EXISTS (SELECT 1 FROM tern_claim c"
                         + " WHERE c.grp = tern_once.grp AND c.part = tern_once.part AND c.done > tern_once.pos)");
-        // delete old markers of redriven and rescheduled messages; markers have a group id of 0 or less
-        dialect.deleteUnlocked(
-                connection,
-                "tern_once",
-                Dialect.ONCE_KEY,
-                "grp <= 0 AND since < $now - " + 2 * retentionMs + " AND NOT " + TopicExpiry.mayBePinned("tern_once"));
+        ResolvedMarks.deleteUnused(connection, dialect, 2 * retentionMs);
+        // the markers of delayed messages that were rescheduled or relayed have a negative group id
+        dialect.deleteUnlocked(connection, "tern_once", Dialect.ONCE_KEY, "grp < 0 AND since < $now - " + 2 * retentionMs);
         dialect.update(
                 connection,
                 "DELETE FROM tern_answered WHERE EXISTS (SELECT 1 FROM tern_claim c"

@@ -6,6 +6,7 @@ import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.jdbc.message.MessageRows;
+import io.ternmq.jdbc.retention.RetentionStatus;
 import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.send.DeduplicatedSends;
 import io.ternmq.jdbc.send.DueMover;
@@ -53,6 +54,7 @@ record JdbcSends(
         DueMover mover,
         TransactionBinding transactions,
         OlderProcesses olderProcesses,
+        RetentionStatus retention,
         DatabaseClock databaseClock,
         InstantSource clock) {
 
@@ -62,6 +64,14 @@ record JdbcSends(
         return topic.isPrioritized() && message.orderingGroup().isEmpty()
                 ? topic.ofPriority(Integer.toString(message.priority()))
                 : topic.parts().get(selected.id());
+    }
+
+    /** Like {@link #target}, but throws if the topic rejects sends. */
+    JdbcPartition admit(Partition selected, Message message) {
+        if (retention.isAnyBlocked()) {
+            retention.requireNotBlocked(topics.topicOf(selected));
+        }
+        return target(selected, message);
     }
 
     NewMessage row(OutgoingMessage message, Map<String, String> systemProperties) {
@@ -85,7 +95,7 @@ record JdbcSends(
             return jobs.submit(change(selected, message, message.options()))
                     .thenApply(outcome -> OutgoingMessage.jobReceipt(message.id(), selected.topic(), outcome));
         }
-        JdbcPartition part = target(selected, message.message());
+        JdbcPartition part = admit(selected, message.message());
         JdbcTopic topic = topics.topicOf(selected);
         long delayMs = delayMs(message.message());
         NewMessage row = row(message, systemProperties);
@@ -109,6 +119,9 @@ record JdbcSends(
     private JobChange change(Partition selected, OutgoingMessage message, SendOptions options) {
         JobRequest job = Objects.requireNonNull(options.job());
         long delayMs = delayMs(message.message());
+        if (job.action() != JobRequest.Action.CANCEL) {
+            retention.requireNotBlocked(topics.topicOf(selected));
+        }
         return JobChange.of(
                 topics.topicOf(selected),
                 options,
@@ -170,7 +183,7 @@ record JdbcSends(
     /** Stores a batch atomically, and therefore in one partition. */
     CompletableFuture<List<SendReceipt>> send(Partition selected, List<OutgoingMessage> messages) {
         JdbcTopic topic = topics.topicOf(selected);
-        Partition partition = target(selected, messages.get(0).message()).partition();
+        Partition partition = admit(selected, messages.get(0).message()).partition();
         List<NewMessage> rows = new ArrayList<>();
         for (OutgoingMessage each : messages) {
             Partition own =
@@ -202,7 +215,7 @@ record JdbcSends(
         JdbcTopic topic = topics.topicOf(partitions.get(0));
         int routeSize = messages.get(0).routeSize();
         List<JdbcPartition> parts = IntStream.range(0, messages.size())
-                .mapToObj(i -> target(partitions.get(i), messages.get(i).message()))
+                .mapToObj(i -> admit(partitions.get(i), messages.get(i).message()))
                 .toList();
         List<Partition> targets = parts.stream().map(JdbcPartition::partition).toList();
         List<NewMessage> rows =
@@ -252,7 +265,7 @@ record JdbcSends(
                     transactions.with(resource, connection -> jobs.join(connection, change)));
         }
         JdbcTopic topic = topics.topicOf(selected);
-        JdbcPartition part = target(selected, message.message());
+        JdbcPartition part = admit(selected, message.message());
         NewMessage row = row(message, Map.of());
         long delayMs = delayMs(message.message());
         SendReceipt receipt = transactions.with(resource, connection -> {

@@ -1,9 +1,12 @@
 package io.ternmq.jdbc;
 
 import io.ternmq.admin.text.DurationText;
+import io.ternmq.admin.text.SizeText;
+import io.ternmq.jdbc.retention.StoredRetention;
 import io.ternmq.jdbc.schema.SchemaNames;
 import io.ternmq.jdbc.sql.Dialect;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,12 +20,13 @@ import org.slf4j.LoggerFactory;
  * @param createsSchema {@code schema}: {@code auto} (the default) creates missing tables, {@code check} only reports
  *     them
  * @param partitions {@code partitions}: for auto-created topics, 1 to 1,024; 8 by default
- * @param retention {@code retention.time}: the minimum retention, such as {@code 168h}
+ * @param retention {@code retention.time}: the minimum retention, such as {@code 168h}, unless another one is stored
+ * @param explicitRetention what to store: {@code retention.time} and {@code retention.overdue-size}, if they are given
  * @param truncate {@code retention.method}: whether old messages are removed by TRUNCATE; empty for the database's
  *     default
  * @param poll {@code poll}: the maximum interval between polls for new messages, such as {@code 200ms}
  * @param heartbeat {@code beat}: the heartbeat interval, 1 s to 5 s
- * @param deletes whether this process takes part in retention; false only for tools
+ * @param role decides this process's part in retention
  * @param moves whether this process moves due messages to the log; false only for an outbox, which relays them instead
  */
 record JdbcSettings(
@@ -30,15 +34,25 @@ record JdbcSettings(
         boolean createsSchema,
         int partitions,
         Duration retention,
+        Map<String, Long> explicitRetention,
         Optional<Boolean> truncate,
         Duration poll,
         Duration heartbeat,
-        boolean deletes,
+        Role role,
         boolean moves) {
 
+    enum Role {
+        APPLICATION,
+        /** Does not assume that the applications use the default retention time. */
+        SERVER,
+        /** Takes no part in retention. */
+        TOOL
+    }
+
     private static final Set<String> NAMES = new TreeSet<>(
-            Set.of("prefix", "schema", "partitions", "retention.time", "retention.method", "poll", "beat"));
+            Set.of("prefix", "schema", "partitions", "retention.time", "retention.overdue-size", "retention.method", "poll", "beat"));
     private static final int PARTITIONS_MAX = 1_024;
+    private static final long OVERDUE_BYTES_MIN = 1_024;
 
     /** @throws IllegalArgumentException if a setting is unknown or invalid */
     static JdbcSettings of(Map<String, String> settings) {
@@ -47,32 +61,39 @@ record JdbcSettings(
                 throw new IllegalArgumentException("setting: '" + name + "' (expected: one of " + NAMES + ")");
             }
         }
+        Duration retention = time(settings, StoredRetention.TIME, "168h", Duration.ofMinutes(1), Duration.ofDays(3_653));
+        Map<String, Long> explicit = new HashMap<>();
+        if (settings.containsKey(StoredRetention.TIME)) {
+            explicit.put(StoredRetention.TIME, retention.toMillis());
+        }
+        String overdueSize = settings.get(StoredRetention.OVERDUE_SIZE);
+        if (overdueSize != null) {
+            explicit.put(StoredRetention.OVERDUE_SIZE, overdueBytes(overdueSize));
+        }
         return new JdbcSettings(
                 SchemaNames.checkedPrefix(settings.getOrDefault("prefix", "tern_")),
                 oneOf("schema", settings.getOrDefault("schema", "auto"), "auto", "check")
                         .equals("auto"),
                 partitions(settings.getOrDefault("partitions", "8")),
-                time(settings, "retention.time", "168h", Duration.ofMinutes(1), Duration.ofDays(3_653)),
+                retention,
+                Map.copyOf(explicit),
                 Optional.ofNullable(settings.get("retention.method"))
                         .map(method -> oneOf("retention.method", method, "delete", "truncate")
                                 .equals("truncate")),
                 time(settings, "poll", "200ms", Duration.ofMillis(5), Duration.ofMinutes(1)),
                 time(settings, "beat", "5s", Duration.ofSeconds(1), Duration.ofSeconds(5)),
-                true,
+                Role.APPLICATION,
                 true);
     }
 
-    /**
-     * Returns these settings with retention disabled. Used by tools, which do not know the applications' retention
-     * time.
-     */
-    JdbcSettings withoutRetention() {
-        return new JdbcSettings(prefix, createsSchema, partitions, retention, truncate, poll, heartbeat, false, moves);
+    JdbcSettings as(Role newRole) {
+        return new JdbcSettings(
+                prefix, createsSchema, partitions, retention, explicitRetention, truncate, poll, heartbeat, newRole, moves);
     }
 
     JdbcSettings withoutMoving() {
         return new JdbcSettings(
-                prefix, createsSchema, partitions, retention, truncate, poll, heartbeat, deletes, false);
+                prefix, createsSchema, partitions, retention, explicitRetention, truncate, poll, heartbeat, role, false);
     }
 
     /**
@@ -88,6 +109,13 @@ record JdbcSettings(
             throw new IllegalArgumentException(name + ": '" + value + "' (expected: " + first + " or " + second + ")");
         }
         return value;
+    }
+
+    private static long overdueBytes(String value) {
+        return SizeText.parse(value)
+                .filter(bytes -> bytes >= OVERDUE_BYTES_MIN)
+                .orElseThrow(() -> new IllegalArgumentException(StoredRetention.OVERDUE_SIZE + ": '" + value
+                        + "' (expected: a size of 1KiB or more, such as 50GiB" + SizeText.cause(value) + ")"));
     }
 
     private static int partitions(String value) {

@@ -2,11 +2,9 @@ package io.ternmq.jdbc;
 
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.SqlFailures;
-import io.ternmq.jdbc.sql.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +65,7 @@ final class LogTable {
         String table = Dialect.logTable(number);
         RowKey next = find(connection, table, START);
         while (next != null && kept.contains(next.part())) {
-            next = find(connection, table, new RowKey(next.part(), Long.MAX_VALUE));
+            next = findAfter(connection, table, lastOfRun(next.part(), kept));
         }
         return next == null;
     }
@@ -101,30 +99,44 @@ final class LogTable {
         long beganNanos = nanoTime.getAsLong();
         RowKey next = find(connection, table, resumeAt);
         while (next != null) {
-            if (kept.contains(next.part())) {
-                resumeAt = new RowKey(next.part(), Long.MAX_VALUE);
-                next = find(connection, table, resumeAt);
-                continue;
+            boolean isKept = kept.contains(next.part());
+            if (isKept) {
+                resumeAt = new RowKey(lastOfRun(next.part(), kept), Long.MAX_VALUE);
+            } else {
+                String delete = "DELETE FROM " + table + " WHERE part = ? AND pos >= ? AND pos < ? AND " + condition;
+                dialect.update(connection, delete, next.part(), next.pos(), next.pos() + ROWS);
+                resumeAt = new RowKey(next.part(), next.pos() + ROWS);
             }
-            String delete = "DELETE FROM " + table + " WHERE part = ? AND pos >= ? AND pos < ? AND " + condition;
-            dialect.update(connection, delete, next.part(), next.pos(), next.pos() + ROWS);
-            resumeAt = new RowKey(next.part(), next.pos() + ROWS);
             if (nanoTime.getAsLong() - beganNanos > DELETING_NANOS) {
                 return false;
             }
-            next = find(connection, table, resumeAt);
+            next = isKept ? findAfter(connection, table, resumeAt.part()) : find(connection, table, resumeAt);
         }
         return true;
     }
 
+    /** Consecutive kept partitions are skipped with one query, since a group can hold thousands. */
+    private static int lastOfRun(int part, Set<Integer> kept) {
+        int last = part;
+        while (kept.contains(last + 1)) {
+            last++;
+        }
+        return last;
+    }
+
     private @Nullable RowKey find(Connection connection, String table, RowKey from) throws SQLException {
-        String select = "SELECT part, pos FROM " + table + " WHERE %s ORDER BY part, pos LIMIT 1";
-        Statements.RowReader<RowKey> key = row -> new RowKey(row.getInt(1), row.getLong(2));
-        Optional<RowKey> same =
-                dialect.first(connection, select.formatted("part = ? AND pos >= ?"), key, from.part(), from.pos());
-        return same.isPresent()
-                ? same.get()
-                : dialect.first(connection, select.formatted("part > ?"), key, from.part())
-                        .orElse(null);
+        RowKey same = first(connection, table, "part = ? AND pos >= ?", from.part(), from.pos());
+        return same != null ? same : findAfter(connection, table, from.part());
+    }
+
+    private @Nullable RowKey findAfter(Connection connection, String table, int part) throws SQLException {
+        return first(connection, table, "part > ?", part);
+    }
+
+    private @Nullable RowKey first(Connection connection, String table, String condition, Object... values)
+            throws SQLException {
+        String select = "SELECT part, pos FROM " + table + " WHERE " + condition + " ORDER BY part, pos LIMIT 1";
+        return dialect.first(connection, select, row -> new RowKey(row.getInt(1), row.getLong(2)), values)
+                .orElse(null);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.AllocationStrategies;
+import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.MessageSelection;
 import io.ternmq.Producer;
@@ -13,8 +14,8 @@ import io.ternmq.RetryLaterException;
 import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
 import io.ternmq.admin.common.DiscardReason;
-import io.ternmq.jdbc.retention.ExpiredRows;
-import io.ternmq.jdbc.retention.TopicExpiry;
+import io.ternmq.jdbc.retention.RetentionLease;
+import io.ternmq.jdbc.retention.StoredRetention;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.jdbc.server.Sessions;
@@ -39,7 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DatabaseTopicRetentionTest {
     private static final Duration KEPT = Duration.ofMillis(600);
     private static final int LOGS = 2 * Dialect.LOG_TABLES + 3;
-    private static final List<String> TOPICS = List.of("plain", "forever", "late", "unread", "sized");
+    private static final List<String> TOPICS = List.of("plain", "forever", "late", "unread", "sized", "owed");
 
     private Session session;
     private Dialect dialect;
@@ -49,7 +50,7 @@ class DatabaseTopicRetentionTest {
     void retainedMessagesOutliveTheLogTablesAndOthersAreDeleted(DatabaseKind kind, boolean truncates) {
         String url = DatabaseServer.shared(kind).url();
         dialect = kind.isPostgres() ? new PostgresDialect("own_", 3) : MySqlDialect.of("own_", 3);
-        JdbcRetention retention = new JdbcRetention(dialect, "test", KEPT, truncates, System::nanoTime);
+        JdbcRetention retention = new JdbcRetention(new StoredRetention(dialect, KEPT), truncates, System::nanoTime);
         List<String> handled = new CopyOnWriteArrayList<>();
         List<String> sent = new ArrayList<>();
         try (TernMQ mq = TernMQ.at(url).set("prefix", "own_").set("beat", "1s").open();
@@ -62,7 +63,7 @@ class DatabaseTopicRetentionTest {
             mq.admin().putTopic("idle", 1, Map.of("retention.time", "1h"));
             mq.admin().putTopic("unread", 1, Map.of("retention.time", "consumed"));
             mq.admin().putTopic("sized", 1, Map.of("retention.time", "forever", "retention.size", "1k"));
-            mq.admin().reset("absent", "plain", Instant.EPOCH);
+            mq.admin().reset("absent", "owed", Instant.EPOCH);
             producer.send(Message.to("idle").body("first"));
             mq.consumer("readers")
                     .on("forever", message -> handled.add(message.text()))
@@ -91,20 +92,15 @@ class DatabaseTopicRetentionTest {
             assertThat(producer.send(Message.to("idle").body("second")).offset())
                     .isEqualTo(1);
             assertThat(stored(mq, "idle")).containsExactly("first", "second");
-            int left = stored(mq, "plain").size();
-            assertThat(left).isLessThan(sent.size());
-            assertThat(session.submit("counting", new TopicExpiry(dialect, KEPT, System::nanoTime).expired()::read)
-                            .join())
-                    .containsExactly(new ExpiredRows.Count("absent", "plain", sent.size() - left));
+            assertThat(stored(mq, "plain")).hasSizeLessThan(sent.size());
+            assertThat(stored(mq, "owed")).isEqualTo(sent);
+            assertThat(mq.admin().deadLetters("billing").unresolved()).isOne();
             assertThat(session.submit("counting", new DiscardRows(dialect)::read)
                             .join())
-                    .isEqualTo(Map.of(DiscardReason.DEAD_LETTER_RETENTION, 1L));
+                    .isEmpty();
             await().atMost(Duration.ofSeconds(25)).until(() -> handled.size() >= sent.size());
             assertThat(handled).containsExactlyInAnyOrderElementsOf(sent);
             assertThat(rows("sized")).isEqualTo(5);
-            assertThat(number("SELECT count(*) FROM tern_chore WHERE name = 'keep' AND until < $now + 3600000"))
-                    .as("the lease of earlier versions")
-                    .isZero();
 
             String marks = "INSERT INTO tern_once (grp, part, pos, since) SELECT 0, p.id, 0, 0 FROM tern_part p"
                     + " JOIN tern_topic t ON t.id = p.topic WHERE t.name IN ('plain', 'forever')";
@@ -122,8 +118,9 @@ class DatabaseTopicRetentionTest {
                     Sessions.dedicated("turn", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
                 other.submit("taking a turn", connection -> {
                             String expire = "UPDATE tern_chore SET until = 0 WHERE name = ?";
-                            int count = dialect.update(connection, expire, TopicExpiry.LEASE);
-                            retention.enforce(session, other);
+                            int count = dialect.update(connection, expire, RetentionLease.NAME);
+                            var stored = new StoredRetention(dialect, KEPT);
+                            retention.enforce(new RetentionLease(stored, "test", Map.of(), true), session, other);
                             return count;
                         })
                         .join();
@@ -160,7 +157,7 @@ class DatabaseTopicRetentionTest {
                     .join();
             producer.send(Message.to("orders").body("new"));
 
-            enforce(new JdbcRetention(dialect, "test", Duration.ofDays(7), false, System::nanoTime));
+            enforce(new JdbcRetention(new StoredRetention(dialect, Duration.ofDays(7)), false, System::nanoTime));
 
             assertThat(number("SELECT count(*) FROM " + Dialect.logTable(0))).isOne();
             assertThat(number("SELECT count(*) FROM tern_entry WHERE space = 'deleted-topic'"))
@@ -175,7 +172,7 @@ class DatabaseTopicRetentionTest {
 
     @ParameterizedTest
     @CsvSource({"POSTGRESQL", "MARIADB"})
-    void aMessageOutlivesItsLogTableWhileItIsRetried(DatabaseKind kind) {
+    void aMessageOutlivesItsTopicsTimeWhileItIsRetried(DatabaseKind kind) {
         String url = DatabaseServer.shared(kind).url();
         dialect = kind.isPostgres() ? new PostgresDialect("retried_", 3) : MySqlDialect.of("retried_", 3);
         try (TernMQ mq = TernMQ.at(url).set("prefix", "retried_").open();
@@ -193,30 +190,33 @@ class DatabaseTopicRetentionTest {
                 billing.receive(1, minute, minute).get(0).ack();
                 billing.receive(1, minute, minute).get(0).nack(Duration.ofHours(1));
             }
+            mq.admin().putTopic("orders", 1, Map.of("retention.time", "1s"));
 
-            var retention = new JdbcRetention(dialect, "test", KEPT, false, System::nanoTime);
+            var retention = new JdbcRetention(new StoredRetention(dialect, KEPT), false, System::nanoTime);
             await().atMost(Duration.ofMinutes(1)).until(() -> {
                 enforce(retention);
-                return number("SELECT min(number) FROM tern_logs") > 0;
+                return number("SELECT min(number) FROM tern_logs") > 0 && rows("orders") < 3;
             });
             assertThat(stored(mq, "orders")).containsExactly("failing", "behind");
 
             mq.admin().deleteGroup("billing");
-            enforce(retention);
-            assertThat(stored(mq, "orders")).isEmpty();
+            await().atMost(Duration.ofMinutes(1)).until(() -> {
+                enforce(retention);
+                return rows("orders") == 0;
+            });
         }
     }
 
     @ParameterizedTest
     @CsvSource({"POSTGRESQL", "MARIADB"})
-    void anUnconsumedRetryIsKeptAsLongAsItsTopicKeepsMessages(DatabaseKind kind) {
+    void anUnconsumedRetryIsKeptUntilItsGroupGivesItUp(DatabaseKind kind) {
         String url = DatabaseServer.shared(kind).url();
         dialect = kind.isPostgres() ? new PostgresDialect("copied_", 3) : MySqlDialect.of("copied_", 3);
         try (TernMQ mq = TernMQ.at(url).set("prefix", "copied_").open();
                 Session opened = Sessions.dedicated(
                         "retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
             session = opened;
-            mq.admin().putTopic("orders", 1, Map.of("retention.time", "consumed"));
+            mq.admin().putTopic("orders", 1);
             mq.producer()
                     .timeout(Duration.ofMinutes(1))
                     .open()
@@ -234,7 +234,7 @@ class DatabaseTopicRetentionTest {
             }
             await().atMost(Duration.ofMinutes(1)).until(() -> rows("%RETRY%billing") > 0);
 
-            var retention = new JdbcRetention(dialect, "test", KEPT, false, System::nanoTime);
+            var retention = new JdbcRetention(new StoredRetention(dialect, KEPT), false, System::nanoTime);
             await().atMost(Duration.ofMinutes(1)).until(() -> {
                 enforce(retention);
                 return number("SELECT min(number) FROM tern_logs") > 0;
@@ -242,7 +242,9 @@ class DatabaseTopicRetentionTest {
             assertThat(rows("orders")).isZero();
             assertThat(rows("%RETRY%billing")).isOne();
 
-            mq.admin().putTopic("orders", 1, Map.of("retention.time", "1s"));
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptionsInstanceOf(InvalidRequestException.class) // until the member has left
+                    .until(() -> mq.admin().removeTopicFromGroup("billing", "%RETRY%billing") == 1);
             await().atMost(Duration.ofMinutes(1)).until(() -> {
                 enforce(retention);
                 return rows("%RETRY%billing") == 0;

@@ -7,6 +7,7 @@ import io.ternmq.Message;
 import io.ternmq.Reader;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.TernMQ;
+import io.ternmq.jdbc.retention.StoredRetention;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.jdbc.server.Sessions;
@@ -38,7 +39,7 @@ class JdbcRetentionTest {
     void oldMessagesGoAndNoneIsMissedWhileTablesAreUsedInTurn(DatabaseKind kind, boolean truncates) {
         String url = DatabaseServer.shared(kind).url();
         Dialect dialect = kind.isPostgres() ? new PostgresDialect("kept_", 2) : MySqlDialect.of("kept_", 2);
-        JdbcRetention jdbcRetention = new JdbcRetention(dialect, "test", KEPT, truncates, System::nanoTime);
+        JdbcRetention jdbcRetention = new JdbcRetention(new StoredRetention(dialect, KEPT), truncates, System::nanoTime);
         List<String> handled = new CopyOnWriteArrayList<>();
         List<String> sent = new ArrayList<>();
         try (TernMQ mq = TernMQ.at(url).set("prefix", "kept_").open();
@@ -50,7 +51,7 @@ class JdbcRetentionTest {
                     .start();
             long log = 0;
             while (log < LOGS) {
-                // Retention does not wait for a starved consumer. This round's table is rolled over but not emptied.
+                // Schema 2 holds nothing for a starved consumer. This round's table is rolled over but not emptied.
                 await().atMost(Duration.ofMinutes(1))
                         .pollInSameThread()
                         .pollDelay(Duration.ZERO)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.Message;
 import io.ternmq.TernMQ;
+import io.ternmq.jdbc.retention.StoredRetention;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.jdbc.server.Queries;
@@ -40,7 +41,7 @@ class OpenTransactionTest {
             quick.setAutoCommit(false);
             mq.joining(slow).send(Message.to("orders").body("slow"));
             statement.execute((kind.isPostgres() ? "SELECT" : "CALL") + " open_send('orders', '', 'called')");
-            statement.execute("INSERT INTO open_once VALUES (0, 3, 0, 0)");
+            statement.execute("INSERT INTO open_once VALUES (-1, 3, 0, 0)");
 
             int count = 0;
             for (int batch : new int[] {1, 2, 5, 20, 600}) {
@@ -57,10 +58,10 @@ class OpenTransactionTest {
                     + String.join(
                             ", ",
                             IntStream.range(1, 1_200)
-                                    .mapToObj(i -> "(0, " + i % 7 + ", " + i + ", 0)")
+                                    .mapToObj(i -> "(-1, " + i % 7 + ", " + i + ", 0)")
                                     .toList()));
             JdbcRetention jdbcRetention =
-                    new JdbcRetention(dialect, "test", Duration.ofDays(1), false, System::nanoTime);
+                    new JdbcRetention(new StoredRetention(dialect, Duration.ofDays(1)), false, System::nanoTime);
             session.submit("tidying", jdbcRetention::enforce).join();
             assertThat(Queries.number(database.url(), "SELECT count(*) FROM open_once"))
                     .isZero();

@@ -56,7 +56,7 @@ final class StoreCommand {
                 "  store     " + config.rawValue(ServerSetting.STORE_URL).text(),
                 "  retention "
                         + (retention == null
-                                ? "left to the applications (store.settings has no retention.time)"
+                                ? "as stored with the queue"
                                 : retention));
     }
 

@@ -66,7 +66,7 @@ public final class ServerSetting {
             "store.settings",
             Text.matching("|[^=,]+=[^,]*(,[^=,]+=[^,]*)*", "name=value pairs, separated by commas, or empty"),
             "",
-            "Settings of the queue in store.url, such as prefix=shop_,retention.time=72h. Without retention.time the server applies only the retention that topics declare.");
+            "Settings of the queue in store.url, such as prefix=shop_,retention.time=72h.");
 
     public static final Setting<String> HOST = define(
             "server.host",

@@ -8,11 +8,13 @@ import io.ternmq.Admin;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.MessageSelection;
+import io.ternmq.StartAt;
 import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
 import io.ternmq.TopicSettings;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.contract.RetentionContractTest.Setup;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.runtime.EngineMQ;
@@ -26,6 +28,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
@@ -59,6 +62,11 @@ class HoldContractTest {
     @ParameterizedTest
     @EnumSource(names = {"MEMORY", "SERVER", "SHARDS", "POSTGRESQL", "MARIADB"})
     @interface OnEachEngine {}
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    @interface OnEachDatabase {}
 
     private void open(Setup setup) throws Exception {
         if (!QUEUES.containsKey(setup)) {
@@ -164,6 +172,68 @@ class HoldContractTest {
 
         admin.configureTopic(topic, TopicSettings::retainUntilConsumed);
         eventually(() -> assertThat(stored(topic)).isZero());
+    }
+
+    @OnEachDatabase
+    void startingBehindMessagesDoesNotConsumeThemUntilAGroupIsResetToThem(Setup setup) throws Exception {
+        open(setup);
+        send(topic, 6);
+        mq.receiver(group, topic).startAt(StartAt.LATEST).open().close();
+
+        applyUntilConsumed();
+        assertThat(stored(topic)).isEqualTo(6);
+
+        admin.reset(group, topic, Instant.EPOCH);
+        admin.reset(group, topic, Instant.MAX);
+        applyUntilConsumed();
+        eventually(() -> assertThat(stored(topic)).isZero());
+    }
+
+    @OnEachDatabase
+    void messagesBeforeTheFirstGroupsStartGoOnceAnotherHasConsumedThem(Setup setup) throws Exception {
+        open(setup);
+        send(topic, 6);
+        admin.configureTopic(topic, TopicSettings::retainUntilConsumed);
+        mq.receiver(group + "-late", topic).startAt(StartAt.LATEST).open().close();
+        applyUntilConsumed();
+        assertThat(stored(topic)).isEqualTo(6);
+
+        Subscription consumer = mq.consumer(group).on(topic, message -> {}).start();
+        try (consumer) {
+            eventually(() -> assertThat(admin.lag(group, topic).messages()).isZero());
+        }
+
+        applyUntilConsumed();
+        eventually(() -> assertThat(stored(topic)).isZero());
+    }
+
+    @OnEachDatabase
+    void aLimitThatDeletesUnconsumedMessagesIsAProblem(Setup setup) throws Exception {
+        open(setup);
+        send(topic, 6);
+        position(group, topic, Instant.EPOCH);
+
+        eventually(() -> {
+            admin.configureTopic(topic, settings -> settings.retention(Duration.ofHours(1)));
+            admin.configureTopic(topic, settings -> settings.retention(Duration.ofSeconds(1)));
+            assertThat(stored(topic)).isZero();
+        });
+
+        eventually(() -> assertThat(server.monitor().problems())
+                .filteredOn(ProblemKind.MESSAGES_EXPIRED::matches)
+                .anySatisfy(problem -> assertThat(problem.detail()).contains("6 messages", group, topic)));
+    }
+
+    /** Returns once retention has run, as a second topic shows. A changed setting takes effect at once. */
+    private void applyUntilConsumed() {
+        String control = topic + "-control";
+        send(control, 2);
+        position(group + "-control", control, Instant.MAX);
+        for (String name : List.of(topic, control)) {
+            admin.configureTopic(name, TopicSettings::retainForever);
+            admin.configureTopic(name, TopicSettings::retainUntilConsumed);
+        }
+        eventually(() -> assertThat(stored(control)).isZero());
     }
 
     /** Creates the topic with one partition in each shard. */

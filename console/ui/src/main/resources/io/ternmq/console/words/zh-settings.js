@@ -4,7 +4,7 @@ export default {
   'data.definitions': '由 GET /api/v1/definitions 导出的主题、消费组和计划任务文件。服务器还没有主题和消费组时，在启动时导入。',
   'feature.level': '新服务器或新集群的功能级别。0.4 版可以打开级别 5，0.3 版可以打开级别 4，0.2 版可以打开级别 3，0.1 版可以打开级别 2。已有数据在执行 tern upgrade finalize 之前保持原级别。',
   'store.url': '通过 HTTP 提供此数据库中的队列，而不是 data.dir 中的队列。其他协议均关闭。',
-  'store.settings': 'store.url 中队列的设置，例如 prefix=shop_,retention.time=72h。未设置 retention.time 时，服务器只执行主题自己的保留策略。',
+  'store.settings': 'store.url 中队列的设置，例如 prefix=shop_,retention.time=72h。',
   'server.host': '监听地址；0.0.0.0 表示本机的所有地址。',
   'server.advertise': '告知客户端的主机名或地址。留空则使用监听地址；监听所有地址时，使用本机第一个非回环地址。',
   'server.shards': '新建非集群服务器的分片数；分片越多，可利用的 CPU 核越多。每个分片有自己的日志，对客户端表现为一个 Broker，端口比前一个分片大 10。已有的数据目录保留其分片，可用 tern cluster add-shard 添加分片。',

@@ -4,6 +4,7 @@ import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.problem.ProblemList;
 import io.ternmq.engine.Engine;
 import io.ternmq.jdbc.consume.JdbcConsumers;
+import io.ternmq.jdbc.retention.RetentionStatus;
 import io.ternmq.jdbc.retention.TopicExpiry;
 import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.send.DelayedMessages;
@@ -38,5 +39,6 @@ public record AdminParts(
         DelayedMessages delayed,
         ScheduleService schedules,
         TopicExpiry expiry,
+        RetentionStatus retention,
         Supplier<CompletableFuture<Health>> health,
         ProblemList problems) {}

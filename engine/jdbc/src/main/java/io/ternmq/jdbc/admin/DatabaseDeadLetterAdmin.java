@@ -7,6 +7,7 @@ import io.ternmq.admin.common.DeadLetterRules;
 import io.ternmq.admin.common.Jobs;
 import io.ternmq.admin.common.SearchRules;
 import io.ternmq.jdbc.topic.JdbcNames;
+import io.ternmq.jdbc.topic.ResolvedMarks;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.message.ResentProperties;
 import java.util.ArrayDeque;

@@ -5,11 +5,15 @@ import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.GroupView.PartitionProgress;
 import io.ternmq.admin.GroupView.TopicProgress;
+import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.Page;
+import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.admin.common.TopicRemoval;
 import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
 import io.ternmq.jdbc.consume.LiveMember;
+import io.ternmq.jdbc.consume.Subscriptions;
+import io.ternmq.jdbc.topic.DiscardRows;
 import io.ternmq.jdbc.topic.Group;
 import io.ternmq.jdbc.topic.JdbcNames;
 import java.util.ArrayList;
@@ -23,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The consumer groups of a queue in a database. Each consumer has its own retry delays; a group stores none. */
 record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
@@ -184,8 +189,10 @@ record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
     @Override
     public boolean remove(String name, boolean withOffsets) {
         Rejections.requireDefault("withOffsets", withOffsets, true);
-        return context.catalog().findGroup(name).isPresent()
+        boolean existed = context.catalog().findGroup(name).isPresent()
                 && context.await(context.parts().topics().deleteGroup(name));
+        release(name, null);
+        return existed;
     }
 
     @Override
@@ -193,10 +200,43 @@ record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
         Group group = context.catalog().group(name);
         TopicRemoval.requireUnsubscribed(this, name, topic);
         context.await(context.parts().consumers().checkpoint());
-        long backlog = context.await(context.parts().topics().removeTopic(group, topic))
-                .orElseThrow(() -> TopicRemoval.notConsumed(name, topic));
+        boolean wasAwaited = context.sql().call(connection -> {
+            var subscriptions = new Subscriptions(context.parts().dialect());
+            subscriptions.settle(connection);
+            return subscriptions.remove(connection, group.id(), topic);
+        });
+        if (wasAwaited) {
+            return 0;
+        }
+        long backlog = topic.equals(JdbcNames.RETRY_PREFIX + name)
+                ? skipRetries(name, topic)
+                : context.await(context.parts().topics().removeTopic(group, topic))
+                        .orElseThrow(() -> TopicRemoval.notConsumed(name, topic));
         context.rates().forget(name);
+        release(name, topic);
         return backlog;
+    }
+
+    /** A group holds its retry topic even without offsets, so it must pass the retries instead. */
+    private long skipRetries(String group, String topic) {
+        long skipped = new DatabaseOffsetAdmin(context)
+                .reset(group, new OffsetAdmin.Target(topic, null, OffsetAdmin.Edge.LATEST, null, null))
+                .skipped();
+        context.await(context.parts()
+                .session()
+                .run(
+                        "counting discarded retries",
+                        connection -> new DiscardRows(context.parts().dialect())
+                                .add(connection, DiscardReason.GROUP_DELETED, skipped)));
+        return skipped;
+    }
+
+    private void release(String group, @Nullable String topic) {
+        context.await(context.parts()
+                .session()
+                .run(
+                        "ending a hold",
+                        connection -> context.parts().retention().release(connection, group, topic)));
     }
 
     @Override

@@ -23,6 +23,7 @@ import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.jdbc.topic.ResolvedMarks;
 import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.FieldEdits;
 import io.ternmq.protocol.message.PropertyNames;

@@ -50,7 +50,7 @@ record ClaimRows(Dialect dialect) {
      */
     @Nullable
     Claimed claim(Connection connection, int group, int part, long begin, String process) throws SQLException {
-        put(connection, group, part, begin);
+        startAtFirst(connection, group, part, begin);
         dialect.mergeCheckpoint(connection, group, part);
         String update = "UPDATE tern_claim SET owner = ?, epoch = epoch + ? WHERE grp = ? AND part = ?"
                 + " AND (owner IS NULL OR owner = ? OR NOT EXISTS (SELECT 1 FROM $present p WHERE p.id = owner"
@@ -67,10 +67,18 @@ record ClaimRows(Dialect dialect) {
         return dialect.first(connection, select, claimed, group, part, process).orElse(null);
     }
 
-    void put(Connection connection, int group, int part, long done) throws SQLException {
+    /** Does nothing if the group has an offset in the partition. */
+    void startAtFirst(Connection connection, int group, int part, long begin) throws SQLException {
+        if (put(connection, group, part, begin)) {
+            new LateStarts(dialect).remove(connection, part);
+        }
+    }
+
+    /** Returns false if the group has an offset in the partition already. */
+    boolean put(Connection connection, int group, int part, long done) throws SQLException {
         String insert =
                 "INSERT INTO tern_claim (grp, part, epoch, done, mark, open, noted) VALUES (?, ?, 0, ?, ?, '', $now)";
-        dialect.insertIfAbsent(connection, insert, group, part, done, done);
+        return dialect.insertIfAbsent(connection, insert, group, part, done, done);
     }
 
     /** Releases a partition, unless its epoch has changed. */

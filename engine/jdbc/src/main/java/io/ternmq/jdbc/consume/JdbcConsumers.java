@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.Partition;
+import io.ternmq.StartAt;
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.problem.GroupRules;
 import io.ternmq.engine.Engine;
@@ -22,6 +23,7 @@ import io.ternmq.jdbc.sql.Statements;
 import io.ternmq.jdbc.topic.FailureRows;
 import io.ternmq.jdbc.topic.Group;
 import io.ternmq.jdbc.topic.JdbcPartition;
+import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.runtime.read.LatestStart;
 import java.sql.Connection;
@@ -32,6 +34,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -142,11 +145,35 @@ public final class JdbcConsumers implements AutoCloseable {
         return jdbcTopics
                 .getOrCreateGroup(options.group())
                 .thenCompose(group -> Futures.all(creations)
-                        .thenCompose(created -> LatestStart.skipExisting(engine, options, Duration.ZERO))
+                        .thenCompose(created -> subscribe(group, options))
+                        .thenCompose(subscribed -> LatestStart.skipExisting(engine, options, Duration.ZERO))
                         .thenCompose(begun ->
                                 assignor.join(group, Processes.Registration.of(options, name, clock.nowMs()), events))
                         .thenApply(assigned -> new JdbcMember(
                                 name, group, options, assignor, failed, assigned, wanted, engine.queueClock())));
+    }
+
+    /** Other members store their offsets as they start, and broadcast members hold nothing. */
+    private CompletableFuture<Void> subscribe(Group group, MemberOptions options) {
+        if (options.mode() != MemberOptions.Mode.PARTITIONED || options.start() != StartAt.EARLIEST) {
+            return CompletableFuture.allOf();
+        }
+        return session.run("subscribing group '" + group.name() + "'", connection -> {
+            for (String topic : options.topics().keySet()) {
+                new Subscriptions(dialect).add(connection, group.id(), topic);
+            }
+        });
+    }
+
+    /** Call before a group without offsets in the topic starts anywhere but at the earliest message. */
+    public CompletableFuture<Void> beforeLateStart(String topic) {
+        return session.run("starting a group in '" + topic + "'", connection -> {
+            new Subscriptions(dialect).settle(connection);
+            Optional<JdbcTopic> found = jdbcTopics.refresh(connection, topic);
+            if (found.isPresent()) {
+                new LateStarts(dialect).add(connection, found.get());
+            }
+        });
     }
 
     public CompletableFuture<OptionalLong> committed(String group, Partition partition) {
@@ -234,8 +261,12 @@ public final class JdbcConsumers implements AutoCloseable {
                 .getOrCreateGroup(name)
                 .thenCompose(group -> session.submitChange("committing the offsets of '" + name + "'", connection -> {
                     for (Map.Entry<Partition, Long> each : offsets.entrySet()) {
-                        int part = jdbcTopics.part(each.getKey()).id();
+                        JdbcPartition stored = jdbcTopics.part(each.getKey());
+                        int part = stored.id();
                         claims.set(connection, group.id(), part, each.getValue());
+                        if (each.getValue() <= stored.begin()) {
+                            new LateStarts(dialect).remove(connection, part);
+                        }
                         if (isReset) {
                             claims.clearLateAcks(connection, group.id(), part);
                             claims.clearDeduplication(connection, group.id(), part, each.getValue());

@@ -314,7 +314,7 @@ public final class LogPoller {
     private void followLog(List<FetchRange> ranges, long newest) {
         for (FetchRange range : ranges) {
             JdbcPartition part = range.part();
-            boolean isBehind = part.log() != newest;
+            boolean isBehind = part.log() != newest && !part.isPinned(); // the heartbeat sees a pin end
             boolean isPastSpan = range.from() >= part.begin() && !missingSince.isEmpty();
             if (isBehind || isPastSpan) {
                 String topic = part.partition().topic();

@@ -19,7 +19,7 @@ final class PartitionLimits {
     static final String SIZES = "retention-size";
 
     private static final int ROWS = 5_000;
-    private static final String BYTES = "octet_length(body) + octet_length(props) + octet_length(id)";
+    static final String BYTES = "octet_length(body) + octet_length(props) + octet_length(id)";
 
     private final Dialect dialect;
     private final EntryRows entries;
@@ -104,7 +104,8 @@ final class PartitionLimits {
         return dialect.query(connection, select, row -> new Value(row.getLong(1), row.getLong(2)), part.id(), from, to);
     }
 
-    private static String from(JdbcPartition part, long offset) {
+    /** Returns the clauses that select a range of offsets, from the log table that holds this one. */
+    static String from(JdbcPartition part, long offset) {
         return " FROM " + part.spanOf(offset).table() + " WHERE part = ? AND pos >= ? AND pos < ?";
     }
 }

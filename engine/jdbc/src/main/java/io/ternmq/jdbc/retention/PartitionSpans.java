@@ -11,19 +11,21 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
  * Reads and replaces the partitions' spans, which map offset ranges to log tables. Immutable; runs on the thread that
  * holds the connection.
  *
- * <p>A partition that must outlive the rotation of the log tables is <b>pinned</b>: {@link #PINNED} is added to its log
- * numbers. The numbers still map to the same tables, but match no log in {@code tern_logs}. The partition therefore
- * never rolls over again, and its rows are kept when a table is emptied.
+ * <p>A partition that must outlive the rotation of the log tables is <b>pinned</b>: {@link JdbcPartition#PINNED} is
+ * added to its log numbers. The numbers still map to the same tables, but match no log in {@code tern_logs}. The
+ * partition therefore does not roll over, and its rows are kept when a table is emptied. It can rejoin the rotation
+ * whenever that comes round to its table.
  */
 final class PartitionSpans {
-    /** A multiple of {@link Dialect#LOG_TABLES} that no log number reaches. */
-    static final long PINNED = 1L << 40;
+    /** The condition for the pinned partitions {@code p}. */
+    static final String IS_PINNED = "p.log >= " + JdbcPartition.PINNED;
 
     private final Dialect dialect;
     private final String select;
@@ -37,8 +39,14 @@ final class PartitionSpans {
                     TopicRetention.of(StoredAttributes.read(row, 8)));
         }
 
-        boolean isPinned() {
-            return part.log() >= PINNED;
+        /** Returns whether the partition's messages can be overdue, because it has no time limit and is not for ever. */
+        boolean awaitsGroups() {
+            return retention.timeMs() == TopicRetention.DEFAULT || retention.untilConsumed();
+        }
+
+        /** Returns whether the partition is pinned to this log's table alone. */
+        boolean isPinnedTo(long log) {
+            return part.isPinned() && earlier.isEmpty() && (part.log() - log) % Dialect.LOG_TABLES == 0;
         }
     }
 
@@ -81,9 +89,35 @@ final class PartitionSpans {
                 row,
                 row.part().spans().stream()
                         .filter(span -> row.part().endOf(span) > span.begin())
-                        .map(span -> new Span(span.log() + PINNED, span.begin()))
+                        .map(span -> new Span(span.log() + JdbcPartition.PINNED, span.begin()))
                         .toList(),
                 "");
+    }
+
+    /**
+     * Makes a partition that {@linkplain Row#isPinnedTo is pinned to} the newest log's table a part of that log, unless
+     * its row has changed. An old row in another table prevents that, because an append there would continue its offsets.
+     */
+    void unpin(Connection connection, Row row, long newest) throws SQLException {
+        var condition = new StringBuilder(" AND (SELECT max(number) FROM tern_logs) = " + newest);
+        for (int later = 1; later < Dialect.LOG_TABLES; later++) {
+            condition.append(" AND NOT EXISTS (SELECT 1 FROM " + Dialect.logTable(newest + later) + " WHERE part = "
+                    + row.part().id() + ")");
+        }
+        boolean unused = replace(connection, row, List.of(new Span(newest, row.part().begin())), condition.toString());
+    }
+
+    long newestLog(Connection connection) throws SQLException {
+        return dialect.number(connection, "SELECT max(number) FROM tern_logs").orElseThrow();
+    }
+
+    /** Returns the ids of the pinned partitions that use a log's table. */
+    Set<Integer> pinnedIn(Connection connection, long log) throws SQLException {
+        String pinned = "SELECT " + JdbcPartition.COLUMNS + " FROM tern_topic t JOIN tern_part p ON p.topic = t.id WHERE ";
+        return dialect.query(connection, pinned + IS_PINNED, JdbcPartition::read).stream()
+                .filter(part -> part.spans().stream().anyMatch(span -> (span.log() - log) % Dialect.LOG_TABLES == 0))
+                .map(JdbcPartition::id)
+                .collect(Collectors.toSet());
     }
 
     private boolean replace(Connection connection, Row row, List<Span> spans, String condition) throws SQLException {

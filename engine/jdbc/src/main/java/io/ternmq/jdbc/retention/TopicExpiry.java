@@ -2,10 +2,14 @@ package io.ternmq.jdbc.retention;
 
 import io.ternmq.BusyException;
 import io.ternmq.admin.common.DiscardReason;
+import io.ternmq.admin.problem.RetentionRules.Loss;
+import io.ternmq.jdbc.consume.Subscriptions;
 import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.read.ReadHistory.Sample;
+import io.ternmq.jdbc.retention.Holds.Hold;
 import io.ternmq.jdbc.retention.PartitionSpans.Row;
 import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.SqlTransaction;
 import io.ternmq.jdbc.state.Entry;
 import io.ternmq.jdbc.state.EntryRows;
 import io.ternmq.jdbc.topic.DeletedPartitions;
@@ -21,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,17 +34,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Applies per-topic retention and purges topics. Any number of processes may do this concurrently, but only the holder
- * of the retention lease may pin partitions (see {@link PartitionSpans}). Immutable; runs on the thread that holds the
- * connection.
+ * Deletes the messages of single topics: by their own retention, by a purge, or because their {@link Holds} have ended.
+ * Any number of processes may do this concurrently, but only the holder of the retention lease may pin and unpin
+ * partitions (see {@link PartitionSpans}). Immutable; runs on the thread that holds the connection.
  */
 public final class TopicExpiry {
-    /**
-     * The name of the retention lease. Older TernMQ versions use a different lease. Once this lease exists, the old
-     * lease is held permanently, so that those versions cannot apply retention.
-     */
-    public static final String LEASE = "retain";
-
     /**
      * The namespace of the entries that mark partitions whose expired rows are still to be deleted. The key is the
      * partition id.
@@ -49,46 +46,43 @@ public final class TopicExpiry {
     private static final String TRIMMED = "retention-trimmed";
 
     private static final long SLICE_NANOS = Duration.ofMillis(250).toNanos();
-    private static final long LEASE_MS = 60_000;
+
+    /** Longer than a slice, because each call reads all offsets again. */
+    private static final long PINNING_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /** The partitions that one transaction pins. Sends to them wait for its end. */
+    private static final int PINS_MAX = 100;
+
     private static final int ROWS = 1_000;
     private static final int TRIES_MAX = 10;
 
     private final Dialect dialect;
-    private final long defaultMs;
+    private final StoredRetention stored;
     private final LongSupplier nanoTime;
     private final PartitionSpans spans;
     private final PartitionLimits limits;
-    private final SparedOffsets retries;
+    private final Holds holds;
     private final ExpiredRows expired;
     private final DiscardRows discards;
     private final EntryRows entries;
     private final LogTableReader log;
 
-    /** @param retention the default retention time in this process */
-    public TopicExpiry(Dialect dialect, Duration retention, LongSupplier nanoTime) {
-        this.dialect = dialect;
-        this.defaultMs = retention.toMillis();
+    public TopicExpiry(StoredRetention stored, LongSupplier nanoTime) {
+        this.dialect = stored.dialect();
+        this.stored = stored;
         this.nanoTime = nanoTime;
         this.spans = new PartitionSpans(dialect);
         this.limits = new PartitionLimits(dialect);
-        this.retries = new SparedOffsets(dialect);
+        this.holds = new Holds(dialect);
         this.expired = new ExpiredRows(dialect);
         this.discards = new DiscardRows(dialect);
         this.entries = new EntryRows(dialect);
         this.log = new LogTableReader(dialect);
     }
 
-    public long defaultMs() {
-        return defaultMs;
-    }
-
-    /**
-     * Returns an SQL condition that is true if a row's message may be in a pinned partition (see
-     * {@link PartitionSpans}). The table must have the columns {@code part} and {@code pos}.
-     */
-    public static String mayBePinned(String table) {
-        return "EXISTS (SELECT 1 FROM tern_part p WHERE p.id = " + table + ".part AND p.log >= " + PartitionSpans.PINNED
-                + " AND (p.earlier <> '' OR p.first <= " + table + ".pos))";
+    /** Returns the queue's retention time. */
+    public long defaultMs(Connection connection) throws SQLException {
+        return stored.timeMs(connection);
     }
 
     public ExpiredRows expired() {
@@ -96,14 +90,14 @@ public final class TopicExpiry {
     }
 
     /**
-     * Returns the ids of the topics that {@link #enforce} must process, and removes the state of deleted partitions.
+     * Returns the ids of the topics that {@link #enforce} must process, beside those that {@link PinnedTopics} finds.
+     * Removes the state of deleted partitions.
      */
     public Set<Integer> topics(Connection connection) throws SQLException {
         if (dialect.version() < 3) {
             return Set.of();
         }
         Set<Integer> ids = declaring(connection);
-        ids.addAll(numbers(connection, "SELECT DISTINCT topic FROM tern_part WHERE log >= " + PartitionSpans.PINNED));
         for (String space : List.of(TRIMMED, PartitionLimits.SIZES)) {
             for (Map.Entry<String, Long> entry :
                     entries.versions(connection, space).entrySet()) {
@@ -116,6 +110,7 @@ public final class TopicExpiry {
                 }
             }
         }
+        new Subscriptions(dialect).settle(connection);
         return ids;
     }
 
@@ -137,19 +132,10 @@ public final class TopicExpiry {
     public void changed(Connection connection, int topic) throws SQLException {
         List<Row> rows = spans.where(connection, "t.id = ?", topic);
         if (!rows.isEmpty() && rows.get(0).retention().timeMs() != TopicRetention.DEFAULT) {
-            excludeEarlierVersions(connection);
+            RetentionLease.requirePerTopic(connection, dialect);
         }
-        expire(connection, rows, false, slice());
-    }
-
-    /**
-     * Locks older versions out of retention, because they would empty whole log tables regardless of per-topic
-     * retention.
-     */
-    private void excludeEarlierVersions(Connection connection) throws SQLException {
-        String insert = "INSERT INTO tern_chore (name, until) VALUES (?, $now + " + LEASE_MS + ")";
-        dialect.insertIfAbsent(connection, insert, LEASE);
-        dialect.update(connection, "UPDATE tern_chore SET until = ? WHERE name = 'keep'", Long.MAX_VALUE);
+        new Subscriptions(dialect).settle(connection);
+        expire(connection, rows, TopicRetention.UNLIMITED, slice());
     }
 
     /**
@@ -159,13 +145,19 @@ public final class TopicExpiry {
      * @return false if work remains for another call
      */
     public boolean enforce(Connection connection, int topic, boolean hasLease) throws SQLException {
+        long defaultMs = hasLease ? stored.timeMs(connection) : TopicRetention.UNLIMITED;
         if (hasLease) {
-            pin(connection, topic);
+            pinLonger(connection, topic, defaultMs);
         }
-        boolean isDone = expire(connection, spans.where(connection, "t.id = ?", topic), hasLease, slice());
+        long beganMs = dialect.number(connection, "SELECT $now").orElseThrow();
+        boolean isDone = expire(connection, spans.where(connection, "t.id = ?", topic), defaultMs, slice());
         BooleanSupplier hasTime = slice();
-        for (Row row : spans.where(connection, "t.id = ?", topic)) {
+        List<Row> rows = spans.where(connection, "t.id = ?", topic);
+        for (Row row : rows) {
             isDone &= deleteRows(connection, row.part(), hasTime);
+        }
+        if (hasLease && isDone) {
+            unpin(connection, rows, defaultMs, beganMs);
         }
         return isDone;
     }
@@ -181,105 +173,120 @@ public final class TopicExpiry {
     }
 
     /**
-     * Prepares to empty a log table. Pins every partition whose messages must stay. For the other partitions, counts
-     * the unconsumed messages that each group will lose.
+     * Prepares to empty a log table, by pinning every partition that must keep a message of it. A topic's own time is
+     * left to {@link #enforce}, which counts what the groups lose.
      *
-     * @return the ids of the partitions whose rows must stay in that log's table
+     * @return false if work remains for another call
      */
-    public Set<Integer> beforeEmptying(Connection connection, long number) throws SQLException {
-        Set<Integer> kept = new HashSet<>();
-        if (dialect.version() >= 3) {
-            for (int topic : declaring(connection)) {
-                pin(connection, topic);
-            }
-            pinRetried(connection, number);
-            List<ExpiredRows.Count> lost = new ArrayList<>();
-            long deadLetterCount = 0;
-            Map<Integer, Map<String, Map<Integer, Long>>> offsets = new HashMap<>();
-            List<Row> rows = spans.where(connection, "p.earlier LIKE ?", number + ":%");
-            for (Row row : rows) {
-                long next = row.part().spans().get(1).begin();
-                if (next > row.part().begin()) {
-                    if (!offsets.containsKey(row.topic())) {
-                        offsets.put(row.topic(), discards.committed(connection, row.topic()));
-                    }
-                    addLost(lost, row.part(), next, offsets.getOrDefault(row.topic(), Map.of()));
-                    deadLetterCount += deadLettersBefore(row.part(), next);
-                }
-            }
-            expired.add(connection, lost);
-            discards.add(connection, DiscardReason.DEAD_LETTER_RETENTION, deadLetterCount);
+    public boolean pinHeld(Connection connection, long number) throws SQLException {
+        if (dialect.version() < 3) {
+            return true;
         }
-        for (Row row : spans.where(connection, "p.log >= " + PartitionSpans.PINNED)) {
-            if (row.part().spans().stream().anyMatch(span -> (span.log() - number) % Dialect.LOG_TABLES == 0)) {
-                kept.add(row.part().id());
+        List<Row> rows = spans.where(connection, "p.earlier LIKE ?", number + ":%").stream()
+                .filter(row -> firstOfNextLog(row) > row.part().begin())
+                .toList();
+        new Subscriptions(dialect).settle(connection);
+        Map<Integer, Hold> held = holds.find(connection, rows, "1 = 1");
+        List<Row> kept = rows.stream()
+                .filter(row -> row.retention().timeMs() != TopicRetention.DEFAULT
+                        || held.getOrDefault(row.part().id(), Hold.NONE).offset() < firstOfNextLog(row))
+                .toList();
+        long beganNanos = nanoTime.getAsLong();
+        for (int from = 0; from < kept.size(); from += PINS_MAX) {
+            List<Row> some = kept.subList(from, Math.min(kept.size(), from + PINS_MAX));
+            if (nanoTime.getAsLong() - beganNanos > PINNING_NANOS
+                    || !SqlTransaction.run(connection, open -> pin(open, some))) {
+                return false;
             }
         }
-        return kept;
+        return true;
     }
 
-    /** Pins the partitions in which a group is retrying a message of this log. */
-    private void pinRetried(Connection connection, long number) throws SQLException {
-        Map<Integer, Long> retried = retries.find(connection, "p.earlier LIKE ?", number + ":%");
-        for (Row row :
-                retried.isEmpty() ? List.<Row>of() : spans.where(connection, "p.earlier LIKE ?", number + ":%")) {
-            if (retried.getOrDefault(row.part().id(), Long.MAX_VALUE)
-                    < row.part().spans().get(1).begin()) {
-                excludeEarlierVersions(connection);
-                if (!spans.pin(connection, row)) {
-                    throw busy();
-                }
-            }
-        }
+    private static long firstOfNextLog(Row row) {
+        return row.part().spans().get(1).begin();
     }
 
-    private void pin(Connection connection, int topic) throws SQLException {
+    /** Returns the ids of the partitions whose rows must stay in a log's table. */
+    public Set<Integer> keptIn(Connection connection, long number) throws SQLException {
+        return spans.pinnedIn(connection, number);
+    }
+
+    /** Returns false if one of the partitions has changed since it was read. */
+    private boolean pin(Connection connection, List<Row> rows) throws SQLException {
+        boolean isPinned = true;
+        for (Row row : rows) {
+            isPinned &= spans.pin(connection, row);
+        }
+        return isPinned;
+    }
+
+    /** Pins early what would be pinned anyway, so that it stays in few log tables. */
+    private void pinLonger(Connection connection, int topic, long defaultMs) throws SQLException {
         for (int tries = 0; tries < TRIES_MAX; tries++) {
-            boolean isPinned = true;
-            for (Row row : spans.where(connection, "t.id = ? AND p.log < " + PartitionSpans.PINNED, topic)) {
-                if (row.retention().timeMsOr(defaultMs) > defaultMs) {
-                    excludeEarlierVersions(connection);
-                    isPinned &= spans.pin(connection, row);
-                }
-            }
-            if (isPinned) {
+            List<Row> longer = spans.where(connection, "t.id = ? AND NOT " + PartitionSpans.IS_PINNED, topic).stream()
+                    .filter(row -> row.retention().timeMsOr(defaultMs) > defaultMs)
+                    .toList();
+            if (pin(connection, longer)) {
                 return;
             }
         }
         throw busy();
     }
 
-    /** Returns false if time ran out before a partition's size was fully counted. */
-    private boolean expire(Connection connection, List<Row> rows, boolean hasLease, BooleanSupplier hasTime)
+    /** Returns the partitions that hold nothing beyond its time to the rotation, which deletes more cheaply. */
+    private void unpin(Connection connection, List<Row> rows, long defaultMs, long nowMs) throws SQLException {
+        long timeMs = rows.isEmpty() ? defaultMs : rows.get(0).retention().timeMsOr(defaultMs);
+        if (timeMs > defaultMs || rows.stream().noneMatch(row -> row.part().isPinned())) {
+            return;
+        }
+        long newest = spans.newestLog(connection);
+        for (Row row : rows) {
+            JdbcPartition part = row.part();
+            if (row.isPinnedTo(newest)
+                    && limits.storedBefore(connection, part, part.begin() + 1, nowMs - timeMs) == part.begin()) {
+                spans.unpin(connection, row, newest);
+            }
+        }
+    }
+
+    /**
+     * Returns false if time ran out before a partition's size was fully counted.
+     *
+     * @param defaultMs the queue's retention time, or {@link TopicRetention#UNLIMITED} to leave it to the lease's holder
+     */
+    private boolean expire(Connection connection, List<Row> rows, long defaultMs, BooleanSupplier hasTime)
             throws SQLException {
         // Read first, so that all later reads describe these messages if the database still has them at the end.
         Map<Integer, Sample> newest = newest(connection, rows);
         if (newest.isEmpty()) {
             return true;
         }
-        Map<String, Map<Integer, Long>> offsets =
-                discards.committed(connection, rows.get(0).topic());
-        Map<Integer, Long> retried =
-                retries.find(connection, "p.topic = ?", rows.get(0).topic());
+        int topic = rows.get(0).topic();
+        TopicRetention retention = rows.get(0).retention();
+        Map<String, Map<Integer, Long>> offsets = discards.committed(connection, topic);
+        Map<Integer, Hold> held = holds.find(connection, rows, "p.topic = " + topic, Map.of(topic, offsets));
+        boolean hasTimeLimit = retention.timeMsOr(TopicRetention.UNLIMITED) != TopicRetention.UNLIMITED;
+        Map<Integer, Long> retried = hasTimeLimit ? holds.retried(connection, topic) : Map.of();
         long nowMs = dialect.number(connection, "SELECT $now").orElseThrow();
         List<ExpiredRows.Count> lost = new ArrayList<>();
+        long deadLetterCount = 0;
         boolean isDone = true;
         for (Row row : rows) {
             JdbcPartition part = row.part();
-            TopicRetention retention = row.retention();
             Sample last = newest.get(part.id());
             if (last == null) {
                 continue;
             }
             long end = last.pos() + 1;
-            long timeMs = retention.timeMsOr(hasLease && row.isPinned() ? defaultMs : TopicRetention.UNLIMITED);
-            long first = timeMs == TopicRetention.UNLIMITED
-                    ? part.begin()
-                    : limits.storedBefore(connection, part, end, nowMs - timeMs);
-            first = Math.max(part.begin(), Math.min(first, retried.getOrDefault(part.id(), first)));
-            if (retention.untilConsumed()) {
-                long consumed = consumed(part, log.range(connection, part).end(), offsets.values());
-                first = Math.max(first, Math.min(end, consumed));
+            long owed = Math.min(end, held.getOrDefault(part.id(), Hold.NONE).offset());
+            long first = part.begin();
+            if (hasTimeLimit) {
+                long spared = Math.min(end, retried.getOrDefault(part.id(), end));
+                first = limits.storedBefore(connection, part, spared, nowMs - retention.timeMs());
+            } else if (retention.untilConsumed()) {
+                first = isAhead(part, log.range(connection, part).end(), offsets.values()) ? first : owed;
+            } else if (part.isPinned() && retention.timeMsOr(defaultMs) != TopicRetention.UNLIMITED) {
+                first = limits.storedBefore(connection, part, owed, nowMs - defaultMs);
             }
             PartitionLimits.Tally tally = null;
             if (retention.bytes() != TopicRetention.UNLIMITED) {
@@ -291,13 +298,29 @@ public final class TopicExpiry {
                 continue;
             }
             addLost(lost, part, first, offsets);
-            discards.add(connection, DiscardReason.DEAD_LETTER_RETENTION, deadLettersBefore(part, first));
+            if (JdbcNames.isDeadLetterTopic(part.partition().topic())) {
+                deadLetterCount += Math.max(0, first - owed);
+            }
             if (tally != null) {
                 limits.store(connection, part, tally);
             }
         }
-        expired.add(connection, lost);
+        report(connection, rows.get(0).part().partition().topic(), lost, deadLetterCount, nowMs);
         return isDone;
+    }
+
+    /** @param deadLetterCount counts as a loss of the dead letters' own group, unless other groups consume them */
+    private void report(
+            Connection connection, String topic, List<ExpiredRows.Count> lost, long deadLetterCount, long nowMs)
+            throws SQLException {
+        List<Loss> losses = new ArrayList<>();
+        lost.forEach(count -> losses.add(new Loss(count.group(), topic, count.messages(), nowMs)));
+        if (lost.isEmpty() && deadLetterCount > 0) {
+            losses.add(new Loss(topic.substring(JdbcNames.DEAD_LETTER_PREFIX.length()), topic, deadLetterCount, nowMs));
+        }
+        new LossRows(dialect).add(connection, losses, nowMs);
+        expired.add(connection, lost);
+        discards.add(connection, DiscardReason.DEAD_LETTER_RETENTION, deadLetterCount);
     }
 
     /** Returns the last message of each partition that has one, by its id. */
@@ -320,16 +343,9 @@ public final class TopicExpiry {
         return spans.where(connection, "p.id = ?", row.part().id()).equals(List.of(row));
     }
 
-    /**
-     * Returns the offset below which all groups have consumed. Nothing counts as consumed if the topic has no group, or
-     * a group has no valid offset in the partition.
-     */
-    private static long consumed(JdbcPartition part, long end, Collection<Map<Integer, Long>> groups) {
-        return groups.stream()
-                .mapToLong(offsets -> offsets.getOrDefault(part.id(), 0L))
-                .map(offset -> offset > end ? 0 : offset)
-                .min()
-                .orElse(0);
+    /** Returns whether a group's offset is beyond the end, as after a failover. It then proves no delivery. */
+    private static boolean isAhead(JdbcPartition part, long end, Collection<Map<Integer, Long>> groups) {
+        return groups.stream().anyMatch(offsets -> offsets.getOrDefault(part.id(), 0L) > end);
     }
 
     private static void addLost(
@@ -340,10 +356,6 @@ public final class TopicExpiry {
                 lost.add(new ExpiredRows.Count(group, part.partition().topic(), count));
             }
         });
-    }
-
-    private static long deadLettersBefore(JdbcPartition part, long first) {
-        return JdbcNames.isDeadLetterTopic(part.partition().topic()) ? first - part.begin() : 0;
     }
 
     private boolean beginAt(Connection connection, Row row, long offset) throws SQLException {

@@ -1,5 +1,5 @@
 /**
- * Retention per topic and purges, on log tables that all topics share. Messages are deleted by advancing a partition's
+ * Holds, retention per topic and purges, on log tables that all topics share. Messages are deleted by advancing a partition's
  * first offset in {@code tern_part}; their rows go later. Start at {@link io.ternmq.jdbc.retention.TopicExpiry}.
  */
 @NullMarked

@@ -51,13 +51,25 @@ public record DiscardRows(Dialect dialect) {
 
     /** Returns the committed offsets in a topic, by group name and partition id. */
     public Map<String, Map<Integer, Long>> committed(Connection connection, int topic) throws SQLException {
-        record Claim(String group, int part, long done) {}
-        String select = "SELECT g.name, c.part, c.done FROM $progress c JOIN tern_part p ON p.id = c.part"
-                + " JOIN tern_grp g ON g.id = c.grp WHERE p.topic = ?";
-        Map<String, Map<Integer, Long>> offsets = new HashMap<>();
-        dialect.query(connection, select, row -> new Claim(row.getString(1), row.getInt(2), row.getLong(3)), topic)
-                .forEach(claim -> offsets.computeIfAbsent(claim.group(), any -> new HashMap<>())
-                        .put(claim.part(), claim.done()));
+        return committedByTopic(connection, "p.topic = ?", topic).getOrDefault(topic, Map.of());
+    }
+
+    /** Like {@link #committed}, by topic id, for the partitions {@code p} that match a condition. */
+    public Map<Integer, Map<String, Map<Integer, Long>>> committedByTopic(
+            Connection connection, String condition, Object... values) throws SQLException {
+        record Claim(int topic, String group, int part, long done) {}
+        String select = "SELECT p.topic, g.name, c.part, c.done FROM $progress c JOIN tern_part p ON p.id = c.part"
+                + " JOIN tern_grp g ON g.id = c.grp WHERE " + condition;
+        Map<Integer, Map<String, Map<Integer, Long>>> offsets = new HashMap<>();
+        for (Claim claim : dialect.query(
+                connection,
+                select,
+                row -> new Claim(row.getInt(1), row.getString(2), row.getInt(3), row.getLong(4)),
+                values)) {
+            offsets.computeIfAbsent(claim.topic(), any -> new HashMap<>())
+                    .computeIfAbsent(claim.group(), any -> new HashMap<>())
+                    .put(claim.part(), claim.done());
+        }
         return offsets;
     }
 

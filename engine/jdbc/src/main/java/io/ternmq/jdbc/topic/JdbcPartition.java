@@ -21,6 +21,13 @@ public record JdbcPartition(int id, Partition partition, List<Span> spans) {
     /** The first columns of a query for {@link #read}, which must join {@code tern_topic t} and {@code tern_part p}. */
     public static final String COLUMNS = "t.name, p.no, p.id, p.log, p.first, p.earlier";
 
+    /** The SQL expression for the {@link #begin} of {@code tern_part p}. */
+    public static final String BEGIN = "CASE WHEN p.earlier = '' THEN p.first"
+            + " ELSE CAST(regexp_replace(regexp_replace(p.earlier, ' .*', ''), '.*:', '') AS DECIMAL(20)) END";
+
+    /** Is added to the log numbers of a pinned partition. A multiple of {@link Dialect#LOG_TABLES} that no log reaches. */
+    public static final long PINNED = 1L << 40;
+
     public JdbcPartition {
         spans = List.copyOf(spans);
     }
@@ -50,6 +57,11 @@ public record JdbcPartition(int id, Partition partition, List<Span> spans) {
     /** Returns the number of the log that receives new messages. */
     public long log() {
         return last().log();
+    }
+
+    /** Returns whether the partition stays in its log tables while the others roll over, so that its messages last. */
+    public boolean isPinned() {
+        return log() >= PINNED;
     }
 
     /** Returns the first retained offset. */
