@@ -161,7 +161,7 @@ public enum LimitKind {
             Effect.PAUSES_CLIENT,
             Unit.COUNT,
             "unacknowledged messages of a group in one partition",
-            Size.described("8,192, or 4,096 in a database"),
+            Size.described("8,192, or 4,096 in a database, besides 25,000 retries of ordering keys"),
             "The group gets no new messages from the partition.",
             "acknowledge messages sooner, or add partitions"),
     GROUP_RATE(
@@ -175,9 +175,9 @@ public enum LimitKind {
             Effect.PAUSES_CLIENT,
             Unit.COUNT,
             "fair keys of a group that have a backlog in one partition, or whose rate is remembered",
-            Size.described("1,024 with a backlog; 20,000 with a rate"),
+            Size.described("25,000 with a backlog, or fewer on a small heap; 20,000 more with a rate"),
             "Further keys wait behind the others.",
-            "choose a header with fewer values, or add consumers"),
+            "add partitions, raise TERN_HEAP, or choose a header with fewer values"),
     GROUP_LANES(
             Effect.REJECTS_CLIENT,
             Unit.COUNT,

@@ -266,7 +266,7 @@ class FairLeaseTest {
     /** The new key's range covers what was handled under the other old key. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aNewHeaderThatCutsAcrossTheBacklogsRepeatsMessagesOnlyAfterARestart(boolean restarts) {
+    void aNewHeaderThatCutsAcrossTheBacklogsRepeatsNoMessage(boolean restarts) {
         fairBy("region", Map.of("fair.paused.eu", "true"));
         for (int i = 0; i < 1_200; i++) {
             send(i == 1_198 ? "healthy" : "big", "", 0, i % 2 == 0 ? "eu" : "us");
@@ -288,11 +288,11 @@ class FairLeaseTest {
         }
         fairBy("tenant", Map.of());
         drain();
-        assertThat(restarts || handledCount == sentCounts[0]).isTrue();
+        assertThat(handledCount).isEqualTo(sentCounts[0]);
     }
 
     static LongStream seeds() {
-        return Seeds.range(2);
+        return Seeds.range(4);
     }
 
     @ParameterizedTest
@@ -318,7 +318,7 @@ class FairLeaseTest {
                 case 3 -> {
                     if (crashes) {
                         shard.restartRandomly(random, disk);
-                    } else if (!changesHeader) {
+                    } else {
                         shard.restart();
                     }
                 }
@@ -335,8 +335,41 @@ class FairLeaseTest {
         drain();
 
         assertThat(crashes || handledCount == sentCounts[0] + sentCounts[1])
-                .as("only a crash, or a restart after a change of the header, repeats messages")
+                .as("only a crash repeats messages")
                 .isTrue();
+    }
+
+    /** The tenants do not fit into the window, so their messages leave it and return many times. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void throttledMessagesThatLeaveTheWindowAreNeitherLostNorRepeatedNorReordered(long seed) {
+        Random random = new Random(seed);
+        render.ordered = seed % 2 == 0;
+        render.perKeyMax = 8;
+        for (int step = 0; step < 150; step++) {
+            switch (step == 0 ? 4 : random.nextInt(16)) {
+                case 0, 1, 2 -> {
+                    int tenantCount = random.nextBoolean() ? 3 : 300;
+                    int keyCount = 1 + random.nextInt(2) * 20;
+                    for (int i = random.nextInt(1_500); i > 0; i--) {
+                        int key = random.nextInt(keyCount);
+                        send("t" + random.nextInt(tenantCount), "k" + key, random.nextInt(QUEUES), "r" + key % 3);
+                    }
+                    shard.work();
+                }
+                case 3 -> shard.restart();
+                case 4 ->
+                    fairBy(
+                            random.nextInt(5) == 0 ? "region" : "tenant",
+                            Map.of("fair.rate", random.nextBoolean() ? "0.1" : "3", "fair.rate.t" + step % 3, "0"));
+                case 5, 6, 7 -> shard.advance(random.nextInt(2_500));
+                default -> receive(1 + random.nextInt(400));
+            }
+        }
+
+        fairBy("tenant", Map.of());
+        drain();
+        assertThat(handledCount).isEqualTo(sentCounts[0] + sentCounts[1]);
     }
 
     private void fairBy(String header, Map<String, String> settings) {

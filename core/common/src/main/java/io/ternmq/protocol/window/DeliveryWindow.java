@@ -13,11 +13,13 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,9 +36,21 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
     /** A fair group parks an ordering key with this many messages, so that it does not block its whole fair key. */
     private static final int FAIR_CHAIN_MAX = 128;
 
+    /** A key with fewer waiting messages is so rare that a scan would read too much for each of them. */
+    private static final int PARKED_MIN = 24;
+
+    /** With this many messages behind others for each free place, an ordering key keeps only its first. */
+    private static final int CONGESTED_RATIO = 3;
+
+    /** A stalled window parks rare keys too, unless the others free one in so many of its places. */
+    private static final int PLACES_PER_FREED = 8;
+
+    /** How many refills may exceed a full window. The messages that fill it may be waiting for those. */
+    public static final int OVERDRAFT_MAX = 1_024;
+
     private final ReadyLists<M> ready = new ReadyLists<>();
     private final Map<Long, Deque<M>> chains = new HashMap<>();
-    private final ParkedKeys parked = new ParkedKeys();
+    private final ParkedKeys parked;
     private final IntSupplier freeCount;
     private final LongSupplier nextOffset;
     private Ordering ordering = Ordering.NONE;
@@ -49,6 +63,15 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
     private @Nullable HeaderChange headerChange;
 
     private @Nullable EarlierParking earlier;
+
+    /** The available messages that follow another one of their ordering key. */
+    private int behindCount;
+
+    private int stuckCount;
+    private int overdraftCount;
+
+    /** The message that has just been admitted, or has left its fair key's backlog. */
+    private long appendedOffset = ParkedKeys.NONE;
 
     /** What happens to a new message. */
     public enum Admission {
@@ -63,10 +86,49 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
     /**
      * @param freeCount how many more messages the window may hold
      * @param nextOffset the offset before which every message is acknowledged, in the window or parked
+     * @param keysMax how many {@linkplain #storedKeys stored keys} the window may have; at most {@link ParkedKeys#KEYS_MAX}
      */
-    public DeliveryWindow(IntSupplier freeCount, LongSupplier nextOffset) {
+    public DeliveryWindow(IntSupplier freeCount, LongSupplier nextOffset, IntSupplier keysMax) {
         this.freeCount = freeCount;
         this.nextOffset = nextOffset;
+        this.parked = new ParkedKeys(() -> keysMax.getAsInt() - earlierKeys().size(), this::onUnparked);
+    }
+
+    private void onUnparked(long key) {
+        if (readAhead != null) {
+            readAhead.onUnparked(key);
+        }
+    }
+
+    /** Returns what a restart needs to know of the parked messages, besides their header. Some ranges can be empty. */
+    public List<ParkedKey> storedKeys() {
+        return earlier == null || parked.isEmpty()
+                ? parked.all()
+                : Stream.concat(earlier.stored().stream(), parked.all().stream())
+                        .toList();
+    }
+
+    public int storedKeyCount() {
+        return parked.isEmpty() ? 0 : earlierKeys().size() + parked.keyCount();
+    }
+
+    private List<ParkedKey> earlierKeys() {
+        return earlier == null ? List.of() : earlier.stored();
+    }
+
+    /** Parks the {@link #storedKeys} again, as far as they are between the offsets. Call first. */
+    public void restore(String header, List<ParkedKey> stored, long beginOffset, long endOffset) {
+        parked.setHeader(header);
+        stored.forEach(key -> parked.put(key.within(beginOffset, endOffset)));
+        earlier = EarlierParking.restore(stored);
+    }
+
+    /**
+     * Returns how many messages wait for a retry in their ordering key's chain. They cannot be parked, so the engine gives
+     * them room beyond the window's size, or else many stuck keys would stop the others.
+     */
+    public int stuckCount() {
+        return stuckCount;
     }
 
     public boolean isFair() {
@@ -94,11 +156,16 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         boolean isFirst = readAhead == null && !parked.isEmpty();
         boolean needsChains = wanted == Ordering.NONE
                 && (isOrdered() || isFirst)
-                && parked.firstOffset(key -> !parked.isBacklogKey(key)) != ParkedKeys.NONE;
+                && parked.hasChainKeys();
         Ordering newOrdering = needsChains ? Ordering.stronger(ordering, Ordering.KEYS) : wanted;
         boolean isChanged = newOrdering != ordering || newFairKeys != fairKeys || !header.equals(parked.header());
         ordering = newOrdering;
+        if (readAhead != null && newFairKeys != fairKeys) {
+            readAhead.unlinkKeys();
+            parked.wakeAll();
+        }
         fairKeys = newFairKeys;
+        appendedOffset = ParkedKeys.NONE;
         if (readAhead == null && readsHeaders()) {
             readAhead = new FairReadAhead(parked);
             isChanged = true;
@@ -114,7 +181,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         HeaderChange change = headerChange != null && headerChange.isFor(keys) ? headerChange : null;
         if (change != null && change.isComplete()) {
             ParkedKeys former = parked.replace(header, change.ranges());
-            earlier = change.isExact() ? null : new EarlierParking(former, nextOffset.getAsLong(), earlier);
+            earlier = change.isExact() ? null : EarlierParking.of(former, nextOffset.getAsLong(), earlier);
         }
         parked.setHeader(header);
         if (earlier != null && parked.firstOffset() >= earlier.endOffset()) {
@@ -154,7 +221,15 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
     /** Parks a message if it follows parked messages of its keys, and returns whether it does. */
     public boolean parkIfFollowing(DeliveryKeys keys, long offset) {
         return !isExcluded(keys, offset)
-                && (parked.append(keys.backlogKey(), offset) || parked.append(keys.chainKey(), offset));
+                && (parked.append(keys.backlogKey(), offset) || parkIfFollowingChain(keys, offset));
+    }
+
+    private boolean parkIfFollowingChain(DeliveryKeys keys, long offset) {
+        boolean follows = parked.append(keys.chainKey(), offset);
+        if (follows && readAhead != null) {
+            readAhead.onChainParked(keys.backlogKey());
+        }
+        return follows;
     }
 
     private boolean isExcluded(DeliveryKeys keys, long offset) {
@@ -178,7 +253,11 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
                 && headerChange.refusesNew(Objects.requireNonNull(readAhead).isHalfFull(freeCount.getAsInt()))) {
             return Admission.REFUSED;
         }
-        if (parkIfFollowing(keys, offset) || parkIfLongChain(keys, offset)) {
+        if (parkIfFollowing(keys, offset)) {
+            return Admission.PARKED;
+        }
+        // A throttled key's messages could not leave the window again if they had a parked chain among them.
+        if (isChainLong(keys) && (isThrottled(keys) ? parkBacklog(keys, offset) : parkChain(keys, offset))) {
             return Admission.PARKED;
         }
         FairKeys fair = fairKeys;
@@ -188,21 +267,68 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         FairReadAhead rules = Objects.requireNonNull(readAhead);
         int free = freeCount.getAsInt();
         boolean exceedsShare = parksFairKeys() && rules.exceedsShare(keys.backlogKey(), free);
-        if (exceedsShare && parked.parkFrom(keys.backlogKey(), offset)) {
+        if (exceedsShare && parkBacklog(keys, offset)) {
             return Admission.PARKED;
         }
         boolean isKeyAdmitted = fair.admits(keys.fairKey());
         if (exceedsShare || !isKeyAdmitted) {
             fair.onTooManyKeys();
         }
+        appendedOffset = offset;
         return isKeyAdmitted && rules.admit(free) ? Admission.ADMITTED : Admission.REFUSED;
     }
 
-    private boolean parkIfLongChain(DeliveryKeys keys, long offset) {
-        return isOrdered()
-                && isFair()
-                && chain(keys.chainKey()).size() >= FAIR_CHAIN_MAX
-                && parked.parkFrom(keys.chainKey(), offset);
+    private boolean isChainLong(DeliveryKeys keys) {
+        int count = isOrdered() && (isFair() || !parked.isEmpty()) ? chain(keys.chainKey()).size() : 0;
+        return count > 0 && count >= chainMax();
+    }
+
+    /** Returns how many messages an ordering key may have. The fewer places are left, the fewer each one gets. */
+    private int chainMax() {
+        int usualMax = isFair() ? FAIR_CHAIN_MAX : Integer.MAX_VALUE;
+        if (isFair() && !Objects.requireNonNull(readAhead).isSlowOrDry()) {
+            return usualMax;
+        }
+        int free = freeCount.getAsInt();
+        if (behindCount >= CONGESTED_RATIO * free) {
+            return 1;
+        }
+        return behindCount >= free ? ParkedKeys.KEPT_COUNT : usualMax;
+    }
+
+    private boolean isThrottled(DeliveryKeys keys) {
+        return parksFairKeys() && Objects.requireNonNull(readAhead).isThrottled(keys.backlogKey());
+    }
+
+    private boolean parkChain(DeliveryKeys keys, long offset) {
+        return parked.parkFrom(keys.chainKey(), offset) && parkIfFollowingChain(keys, offset);
+    }
+
+    private boolean parkBacklog(DeliveryKeys keys, long offset) {
+        boolean isParked = parked.parkFrom(keys.backlogKey(), offset);
+        linkIfParked(keys);
+        return isParked;
+    }
+
+    private void linkIfParked(DeliveryKeys keys) {
+        if (fairKeys != null && parksFairKeys() && parked.count(keys.backlogKey()) > 0) {
+            Objects.requireNonNull(readAhead).onParked(keys.backlogKey(), keys.fairKey(), fairKeys);
+        }
+    }
+
+    /**
+     * Makes room in a fair group's window, by parking the messages that their keys' limits hold back.
+     *
+     * @param isDry whether the window has nothing for the consumer that asks
+     * @param evict must {@linkplain #remove remove} the message
+     */
+    @SuppressWarnings("unchecked") // the entries are this window's
+    public void parkThrottled(long nowMs, boolean isDry, Consumer<M> evict) {
+        if (parksFairKeys()) {
+            FairReadAhead rules = Objects.requireNonNull(readAhead);
+            rules.observe(nowMs, isDry);
+            rules.parkThrottled(freeCount.getAsInt(), message -> evict.accept((M) message));
+        }
     }
 
     /** Returns the number of a fair group's available messages. */
@@ -223,6 +349,11 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         message.fairKey = fairKeys == null ? null : fairKeys.onAdded(keys.fairKey());
         message.backlog =
                 readAhead == null || !readsHeaders() ? null : readAhead.onAdded(keys.backlogKey(), message.fairKey);
+        boolean isAppended = message.offset() == appendedOffset && (earlier == null || appendedOffset >= earlier.endOffset());
+        if (readAhead != null && message.backlog != null && isAppended) {
+            readAhead.onAppended(message.backlog, message);
+        }
+        appendedOffset = ParkedKeys.NONE;
         if (isChained(keys)) {
             message.chain = chains.computeIfAbsent(message.chainKey, key -> new ArrayDeque<>(2));
             message.chain.addLast(message);
@@ -248,8 +379,13 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         } else if (readyChange < 0) {
             ready.remove(message);
         }
+        behindCount += waitingChange - readyChange;
+        setStuck(message, message.chain != null && status != Status.LEASED && !message.isUndelivered());
         if (readAhead != null && message.backlog != null) {
             boolean hasFailed = status != Status.LEASED && !message.isUndelivered();
+            if (status == Status.LEASED) {
+                readAhead.onTaken(message.backlog, message);
+            }
             readAhead.onUpdated(message.backlog, waitingChange, readyChange, change(message.hasFailed, hasFailed));
             message.hasFailed = hasFailed;
         }
@@ -262,6 +398,11 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
                 key.keys.onChanged(key);
             }
         }
+    }
+
+    private void setStuck(M message, boolean isStuck) {
+        stuckCount += change(message.isStuck, isStuck);
+        message.isStuck = isStuck;
     }
 
     private static int change(boolean before, boolean after) {
@@ -295,7 +436,10 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
     /** Removes a message. If it was the first of its ordering key, returns the next one of that key. */
     public @Nullable M remove(M message) {
         update(message, Status.HIDDEN);
+        setStuck(message, false);
+        overdraftCount = Math.max(0, overdraftCount - 1);
         if (readAhead != null && message.backlog != null) {
+            readAhead.onTaken(message.backlog, message);
             readAhead.onRemoved(message.backlog, message.hasFailed);
             message.hasFailed = false;
             message.backlog = null;
@@ -314,6 +458,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         M next = chain.peekFirst();
         if (next == null) {
             chains.remove(message.chainKey);
+            parked.wake(message.chainKey);
         } else if (wasFirst) {
             update(next, next.status);
         }
@@ -366,25 +511,43 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         return chains.values().stream().map(Deque::element).toList();
     }
 
-    /** Parks the ordering keys with many undelivered messages, and returns those messages for the caller to remove. */
+    /**
+     * Parks the ordering keys with many undelivered messages, or all if that frees too little. Returns those messages for the
+     * caller to remove.
+     */
     public List<M> parkTails() {
+        List<List<M>> tails = tails(ParkedKeys.KEPT_COUNT, PARKED_MIN);
+        if (tails.stream().mapToInt(List::size).sum() * PLACES_PER_FREED <= behindCount) {
+            tails = tails(1, 1);
+        }
         List<M> evicted = new ArrayList<>();
+        for (List<M> tail : tails) {
+            M last = tail.get(0);
+            if (parked.park(
+                    new ParkedKey(last.chainKey, tail.get(tail.size() - 1).offset(), last.offset() + 1, tail.size()))) {
+                evicted.addAll(tail);
+            }
+        }
+        return evicted;
+    }
+
+    /** Returns the undelivered messages at the end of each chain, the last one first. */
+    private List<List<M>> tails(int keptCount, int countMin) {
+        List<List<M>> tails = new ArrayList<>();
         chains.forEach((key, chain) -> {
             List<M> tail = new ArrayList<>();
-            for (Iterator<M> rest = chain.descendingIterator(); tail.size() < chain.size() - ParkedKeys.KEPT_COUNT; ) {
+            for (Iterator<M> rest = chain.descendingIterator(); tail.size() < chain.size() - keptCount; ) {
                 M last = rest.next();
                 if (!last.isUndelivered() || (earlier != null && last.offset() < earlier.endOffset())) {
                     break;
                 }
                 tail.add(last);
             }
-            if (!tail.isEmpty()
-                    && parked.park(new ParkedKey(
-                            key, tail.get(tail.size() - 1).offset(), tail.get(0).offset() + 1, tail.size()))) {
-                evicted.addAll(tail);
+            if (tail.size() >= (parked.count(key) > 0 ? 1 : countMin)) {
+                tails.add(tail);
             }
         });
-        return evicted;
+        return tails;
     }
 
     /**
@@ -394,14 +557,19 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
      */
     public long refillOffset(long nowMs, boolean isDry) {
         LongPredicate isChainEmpty = key -> !chains.containsKey(key);
+        int free = freeCount.getAsInt();
+        overdraftCount = free > 0 ? 0 : overdraftCount;
+        boolean hasRoom = overdraftCount < OVERDRAFT_MAX;
         if (readAhead == null) {
-            return parked.firstOffset(isChainEmpty);
+            return hasRoom ? parked.refillOffset(isChainEmpty, true) : ParkedKeys.NONE;
         }
         readAhead.observe(nowMs, isDry || !isFair());
-        int free = freeCount.getAsInt();
-        long offset = parked.header().isEmpty()
-                ? parked.firstOffset(isChainEmpty)
-                : readAhead.refillOffset(free, isChainEmpty);
+        long offset = ParkedKeys.NONE;
+        if (hasRoom) {
+            offset = parked.header().isEmpty()
+                    ? parked.refillOffset(isChainEmpty, true)
+                    : readAhead.refillOffset(free, isChainEmpty);
+        }
         if (headerChange == null || parked.isEmpty()) {
             return offset;
         }
@@ -414,7 +582,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
 
     /**
      * Starts a scan for parked messages. A key without messages in the window gets one even if the window is full,
-     * because the messages that fill it may be waiting for that key.
+     * up to {@link #OVERDRAFT_MAX}.
      */
     public Refill refill(long fromOffset) {
         return new Refill(fromOffset);
@@ -435,9 +603,13 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         }
 
         private boolean hasRoom(long key) {
+            int free = freeCount.getAsInt();
+            if (free <= 0 && overdraftCount >= OVERDRAFT_MAX) {
+                return false;
+            }
             return (readAhead != null && parked.isBacklogKey(key))
-                    ? readAhead.isBelow(key, share, freeCount.getAsInt())
-                    : chain(key).size() < (isFair() ? Math.min(share, FAIR_CHAIN_MAX) : share);
+                    ? readAhead.hasRoomFor(key, share, free)
+                    : chain(key).size() < Math.min(share, chainMax());
         }
 
         /** Returns whether the caller must add the message to the window. Call for every message, in order. */
@@ -449,14 +621,17 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
             if (isExcluded(keys, offset)) {
                 return false;
             }
+            linkIfParked(keys);
             // A message that leaves its fair key's backlog may still have to join that of its ordering key.
-            boolean isUnparked = (parked.isBacklogKey(keys.backlogKey())
-                            && scan.unpark(keys.backlogKey(), offset)
-                            && !parked.append(keys.chainKey(), offset)
-                            && !parkIfLongChain(keys, offset))
-                    || scan.unpark(keys.chainKey(), offset);
+            boolean hasLeftBacklog = parked.isBacklogKey(keys.backlogKey())
+                    && scan.unpark(keys.backlogKey(), offset)
+                    && !parkIfFollowingChain(keys, offset)
+                    && !(isChainLong(keys) && parkChain(keys, offset));
+            boolean isUnparked = hasLeftBacklog || scan.unpark(keys.chainKey(), offset);
+            appendedOffset = hasLeftBacklog ? offset : ParkedKeys.NONE;
+            overdraftCount += isUnparked && freeCount.getAsInt() <= 0 ? 1 : 0;
             if (readAhead != null) {
-                readAhead.onScanned(keys, isUnparked);
+                readAhead.onScanned();
             }
             return isUnparked;
         }

@@ -23,6 +23,15 @@ final class FairKeyState {
 
     int messageCount;
 
+    /** The windows that have parked a backlog of it. */
+    int parkedCount;
+
+    /** The backlogs that wait for a permit outside their windows. */
+    int stalledCount;
+
+    /** When it last delivered, or else when it became known. */
+    private long deliveredMs;
+
     /** The messages that could be delivered if the key had no limits. */
     int readyCount;
 
@@ -36,18 +45,54 @@ final class FairKeyState {
     /** The lists that wait until the key may deliver again. */
     final List<ReadyLists.ReadyList<?>> suspended = new ArrayList<>(0);
 
+    /** The parked backlogs that wait for the same. */
+    final List<FairReadAhead.Backlog> resting = new ArrayList<>(0);
+
     FairKeyState(FairKeys keys, String name, KeyRule rule) {
         this.keys = keys;
         this.name = name;
+        this.deliveredMs = keys.nowMs();
         this.rule = rule;
         this.limit = PermitLimit.of(rule.concurrency(), rule.ratePerSecond());
     }
 
     boolean mayDeliver() {
+        return isDue() && keys.hasPermit(this);
+    }
+
+    /** Like {@link #mayDeliver}, whatever other shards or processes have delivered. */
+    boolean isDue() {
         return !rule.paused()
                 && (rule.concurrency() == 0 || leasedCount < rule.concurrency())
-                && allowedMs <= keys.nowMs()
-                && keys.hasPermit(this);
+                && allowedMs <= keys.nowMs();
+    }
+
+    boolean isIdle() {
+        return messageCount == 0 && parkedCount == 0;
+    }
+
+    /** Returns how many deliveries its pause and its rate allow within {@link ParkedKeys#STALL_MS}. */
+    int usableCount() {
+        if (rule.paused()) {
+            return 0;
+        }
+        if (rule.ratePerSecond() <= 0) {
+            return Integer.MAX_VALUE;
+        }
+        double spanMs = ParkedKeys.STALL_MS - Math.max(0, allowedMs - keys.nowMs());
+        return spanMs < 0 ? 0 : 1 + (int) (spanMs / intervalMs());
+    }
+
+    /** Returns whether it has long lacked a permit. If it may still get one in time, the consumers are woken by then. */
+    boolean isStalled() {
+        if (mayDeliver() || allowedMs > keys.nowMs()) {
+            return false;
+        }
+        long stalledMs = deliveredMs + ParkedKeys.STALL_MS;
+        if (stalledMs > keys.nowMs()) {
+            keys.wakeConsumersAt(stalledMs);
+        }
+        return stalledMs <= keys.nowMs();
     }
 
     long allowedMs() {
@@ -63,6 +108,7 @@ final class FairKeyState {
 
     void onDelivered() {
         deliveredCount++;
+        deliveredMs = keys.nowMs();
         if (rule.ratePerSecond() > 0) {
             allowedMs = Math.max(allowedMs, (double) (keys.nowMs() - BURST_MS)) + intervalMs();
         }

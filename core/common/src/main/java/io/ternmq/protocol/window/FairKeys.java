@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Turns follow self-clocked fair queueing: a delivery moves its key one round ahead, divided by its weight. A new key
  * joins one round after the current turn, so it waits for at most one round, and a stream of new keys starves no old
- * one. A key is in memory only while it has messages in a window, or while its rate must be remembered. Not thread-safe.
+ * one. A key is in memory only while it has messages in a window or parked, or while its rate must be remembered. Not
+ * thread-safe.
  */
 public final class FairKeys {
 
@@ -32,6 +33,7 @@ public final class FairKeys {
     private @Nullable PermitHolder permits;
     private long nowMs;
     private long wakeMs = Long.MAX_VALUE;
+    private long consumersWakeMs = Long.MAX_VALUE;
     private long turn;
     private int activeCount;
 
@@ -43,7 +45,7 @@ public final class FairKeys {
         /** Asks for a call of {@link #advanceTo} at this time. */
         void wakeAt(long timeMs);
 
-        /** Called when {@link #IDLE_MAX} or {@link ParkedKeys#FAIR_KEYS_MAX} delays messages. */
+        /** Called when {@link #IDLE_MAX} or the limit of parked keys delays messages. */
         void onTooManyKeys();
     }
 
@@ -118,13 +120,13 @@ public final class FairKeys {
                     key.name,
                     key.limit,
                     isLimited ? key.leasedCount : 0,
-                    isLimited && !key.rule.paused() ? key.readyCount : 0);
+                    isLimited && !key.rule.paused() ? key.readyCount + key.stalledCount : 0);
         }
     }
 
     private void onLoanChanged(String name) {
         FairKeyState key = byName.get(name);
-        if (key != null && !key.suspended.isEmpty()) {
+        if (key != null && !(key.suspended.isEmpty() && key.resting.isEmpty())) {
             onChanged(key);
         } else if (key != null && key.readyCount > 0 && key.mayDeliver()) {
             listener.onDeliverable(); // a throttled message is in no list
@@ -138,6 +140,10 @@ public final class FairKeys {
             FairKeyState key = timers.remove().key;
             key.hasTimer = false;
             onChanged(key);
+        }
+        if (consumersWakeMs <= nowMs) {
+            consumersWakeMs = Long.MAX_VALUE;
+            listener.onDeliverable();
         }
         wakeMs = wakeMs <= nowMs ? Long.MAX_VALUE : wakeMs;
         requestWake();
@@ -168,19 +174,55 @@ public final class FairKeys {
     }
 
     FairKeyState onAdded(String name) {
-        FairKeyState key = byName.computeIfAbsent(name, any -> new FairKeyState(this, name, policy.rule(name)));
+        FairKeyState key = activate(name);
         if (key.messageCount++ == 0) {
-            activeCount++;
             key.turn = turn + ROUND / key.rule.weight() - 1; // before the keys that have just been served
         }
         return key;
     }
 
+    FairKeyState onParked(String name) {
+        FairKeyState key = activate(name);
+        key.parkedCount++;
+        return key;
+    }
+
+    private FairKeyState activate(String name) {
+        FairKeyState key = byName.computeIfAbsent(name, any -> new FairKeyState(this, name, policy.rule(name)));
+        activeCount += key.isIdle() ? 1 : 0;
+        return key;
+    }
+
     void onRemoved(FairKeyState key) {
-        if (--key.messageCount == 0) {
+        key.messageCount--;
+        deactivateIfIdle(key);
+    }
+
+    void onUnparked(FairKeyState key) {
+        key.parkedCount--;
+        deactivateIfIdle(key);
+    }
+
+    private void deactivateIfIdle(FairKeyState key) {
+        if (key.isIdle()) {
             activeCount--;
             onChanged(key);
         }
+    }
+
+    /** Wakes a parked backlog once its key's limits may allow a delivery. */
+    void wakeWhenDue(FairKeyState key, FairReadAhead.Backlog backlog) {
+        if (!key.resting.contains(backlog)) {
+            key.resting.add(backlog);
+        }
+        if (key.allowedMs() > nowMs) {
+            schedule(key, key.allowedMs());
+        }
+    }
+
+    void wakeConsumersAt(long timeMs) {
+        consumersWakeMs = Math.min(consumersWakeMs, timeMs);
+        requestWake();
     }
 
     /** @param isItsTurn false for a message that only follows another one of its ordering key */
@@ -195,13 +237,23 @@ public final class FairKeys {
 
     /** Resumes a key that may deliver again, forgets an idle one, or sets a timer for either. */
     void onChanged(FairKeyState key) {
-        if (key.messageCount == 0) {
+        if (key.isIdle()) {
             forgetIfExpired(key);
-        } else if (!key.suspended.isEmpty() && key.mayDeliver()) {
+            return;
+        }
+        boolean wakes = !key.resting.isEmpty() && key.isDue();
+        if (wakes) {
+            key.resting.forEach(FairReadAhead.Backlog::wake);
+            key.resting.clear();
+        }
+        boolean resumes = !key.suspended.isEmpty() && key.mayDeliver();
+        if (resumes) {
             key.suspended.forEach(ReadyLists.ReadyList::resume);
             key.suspended.clear();
+        }
+        if (wakes || resumes) {
             listener.onDeliverable();
-        } else if (!key.suspended.isEmpty() && key.allowedMs() > nowMs) {
+        } else if (!(key.suspended.isEmpty() && key.resting.isEmpty()) && key.allowedMs() > nowMs) {
             schedule(key, key.allowedMs());
         }
     }
@@ -224,8 +276,9 @@ public final class FairKeys {
     }
 
     private void requestWake() {
-        if (!timers.isEmpty() && timers.element().dueMs < wakeMs) {
-            wakeMs = timers.element().dueMs;
+        long dueMs = timers.isEmpty() ? consumersWakeMs : Math.min(consumersWakeMs, timers.element().dueMs);
+        if (dueMs < wakeMs) {
+            wakeMs = dueMs;
             listener.wakeAt(wakeMs);
         }
     }

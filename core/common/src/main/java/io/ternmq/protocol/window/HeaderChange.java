@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A <em>survey</em> reads from the first parked message to the window's end, and notes the range of each new key's
  * parked messages. These ranges are <em>exact</em> if they cover no other message of their keys, and then replace the old
- * ones. Otherwise they need an {@link EarlierParking}, which a restart loses. They are then used only if the old ones keep
- * a key waiting.
+ * ones. Otherwise they need an {@link EarlierParking}, which costs memory. They are then used only if the old ones keep a
+ * key waiting.
  */
 final class HeaderChange {
 
@@ -38,7 +38,7 @@ final class HeaderChange {
     }
 
     private final class Survey {
-        final ParkedKeys found = new ParkedKeys();
+        final ParkedKeys found = new ParkedKeys(parked::keysMax, key -> {});
         final Map<Long, Long> newKeyByOld = new HashMap<>();
         final long startMs = nowMs;
         final long firstEndOffset = nextOffset.getAsLong();
@@ -116,10 +116,14 @@ final class HeaderChange {
             running.isMixed |= parked.isBacklogKey(keys.backlogKey())
                     && running.newKeyByOld.computeIfAbsent(keys.backlogKey(), old -> key) != key;
         } else {
-            hasTooManyKeys = true;
-            fairKeys.onTooManyKeys();
-            giveUp(running);
+            onTooManyKeys(running);
         }
+    }
+
+    private void onTooManyKeys(Survey running) {
+        hasTooManyKeys = true;
+        fairKeys.onTooManyKeys();
+        giveUp(running);
     }
 
     /** @param endOffset the offset after the last scanned message */
@@ -133,6 +137,9 @@ final class HeaderChange {
             running.isComplete = running.isExact || running.isMixed || lastUrgency == Urgency.FULL;
             if (!running.isComplete) {
                 giveUp(running);
+            } else if (!running.isExact
+                    && running.found.keyCount() + EarlierParking.storedCount(parked) > parked.keysMax()) {
+                onTooManyKeys(running);
             }
         }
     }

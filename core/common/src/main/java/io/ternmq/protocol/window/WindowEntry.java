@@ -28,6 +28,12 @@ public abstract class WindowEntry<M extends WindowEntry<M>> {
     /** Whether its backlog counts it as a message that was delivered before, and is not leased. */
     boolean hasFailed;
 
+    /** Like {@link #hasFailed}, for a message that must stay because others of its ordering key may follow. */
+    boolean isStuck;
+
+    /** Whether it may still be parked with its fair key's backlog. */
+    boolean isInTail;
+
     @Nullable
     FairKeyState fairKey;
 

@@ -32,6 +32,9 @@ final class FairGroups {
     /** The estimated heap size of a key, with its name and its lists. */
     private static final int KEY_BYTES = 600;
 
+    /** A listing reads the names of so many parked keys of each queue, and blocks the shard meanwhile. */
+    private static final int LISTED_PARKED_MAX = 1_024;
+
     private final ShardState state;
     private final LeaseTopics topics;
     private final Deadlines deadlines;
@@ -145,7 +148,11 @@ final class FairGroups {
         keys.lags().forEach(lag -> lags.put(lag.key(), lag));
         Map<Long, String> names = new HashMap<>();
         for (QueueLeases queue : queues(group)) {
-            for (ParkedKey parked : queue.parked().all()) {
+            List<ParkedKey> largest = queue.parked().all().stream()
+                    .sorted(Comparator.comparingLong(ParkedKey::count).reversed())
+                    .limit(LISTED_PARKED_MAX)
+                    .toList();
+            for (ParkedKey parked : largest) {
                 String name = names.computeIfAbsent(parked.key(), key -> nameOf(parked, queue));
                 if (name != null) {
                     lags.merge(name, new KeyLag(name, parked.count(), 0), KeyLag::plus);

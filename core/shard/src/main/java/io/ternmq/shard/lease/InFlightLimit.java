@@ -3,7 +3,12 @@ package io.ternmq.shard.lease;
 import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.Limits;
+import io.ternmq.protocol.limit.FairShare;
 import io.ternmq.protocol.limit.SharedLimit;
+import io.ternmq.protocol.window.DeliveryWindow;
+import io.ternmq.protocol.window.ParkedKeys;
+import io.ternmq.shard.record.InFlightMessage;
+import io.ternmq.shard.record.ParkedLeaseState;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,19 +33,38 @@ final class InFlightLimit {
     /** The estimated heap size of one in-flight message. */
     static final int MESSAGE_BYTES = 250;
 
+    /** The estimated heap size of one parked key, with its stored entries. */
+    static final int PARKED_KEY_BYTES = 600;
+
     private static final int READ_AHEAD_MIN = 32;
+
+    /** A queue may park so many keys whatever the others have. */
+    private static final int QUEUE_KEYS_MIN = 1_024;
+
+    /** All queues together may park one key for so many messages of the limit. */
+    private static final int MESSAGES_PER_KEY = 4;
+
+    /** A checkpoint holds all keys of a group in one slice. */
+    private static final int SHARD_KEYS_MAX = 250_000;
 
     private final Map<String, GroupQuota> groups = new HashMap<>();
     private final Object2IntHashMap<String> countByTopic = new Object2IntHashMap<>(0);
     private final Limits limits;
     private volatile int countMax;
+    private final int queueKeysMax;
     private int count;
+    private int keyCount;
     private long budgetCountMax = Long.MAX_VALUE;
 
     /** The group with the most messages in flight, as of the latest delivery. */
     private @Nullable GroupQuota largest;
 
-    InFlightLimit(int countMax, Limits limits) {
+    InFlightLimit(int countMax, int recordBytesMax, Limits limits) {
+        // One record must be able to list and close all messages of a queue, and a range and a stuck one for each key.
+        int messageBytes = InFlightMessage.BYTES + 2 * Long.BYTES;
+        int fittingCount = (recordBytesMax - (QueueLeases.IN_FLIGHT_MAX + DeliveryWindow.OVERDRAFT_MAX) * messageBytes)
+                / (ParkedLeaseState.ENTRIES_PER_KEY * InFlightMessage.BYTES + messageBytes);
+        this.queueKeysMax = Math.max(QUEUE_KEYS_MIN, Math.min(ParkedKeys.KEYS_MAX, fittingCount));
         this.countMax = countMax;
         this.limits = limits;
         limits.get(LimitKind.GROUP_OPEN_MESSAGES).measure(this::use);
@@ -77,6 +101,11 @@ final class InFlightLimit {
         return count;
     }
 
+    /** Returns the number of parked keys. */
+    int keyCount() {
+        return keyCount;
+    }
+
     /** Lowers the limit to what the memory budget allows, until the next call. */
     void limitBy(long availableBytes) {
         budgetCountMax = count + availableBytes / MESSAGE_BYTES;
@@ -96,6 +125,7 @@ final class InFlightLimit {
         private final Set<TopicLeases> blocked = new LinkedHashSet<>();
         private final String group;
         private int groupCount;
+        private int groupKeyCount;
         private int closedSinceWake;
 
         private GroupQuota(String group) {
@@ -139,6 +169,23 @@ final class InFlightLimit {
             long spare = effectiveMax() / 2 - count;
             return Math.min(
                     (capacity(topic) + queueCount - 1) / queueCount, Math.max(READ_AHEAD_MIN, spare / queueCount));
+        }
+
+        /** Returns how many keys a queue that has so many may park in all. The largest group stops first. */
+        int keysMax(int ownCount) {
+            long free = Math.min(SHARD_KEYS_MAX, effectiveMax() / MESSAGES_PER_KEY) - keyCount;
+            long allowed = FairShare.isExceeded(groupKeyCount, free) ? ownCount : ownCount + free;
+            return (int) Math.max(QUEUE_KEYS_MIN, Math.min(queueKeysMax, allowed));
+        }
+
+        /** Returns how many stuck messages a queue may have beyond its own limit. */
+        int stuckMax() {
+            return queueKeysMax;
+        }
+
+        void addKeys(int addedCount) {
+            groupKeyCount += addedCount;
+            keyCount += addedCount;
         }
 
         /** Reports that one of the group's partitions has reached its own limit. */

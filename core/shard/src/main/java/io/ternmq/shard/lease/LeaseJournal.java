@@ -1,5 +1,6 @@
 package io.ternmq.shard.lease;
 
+import io.ternmq.protocol.window.ParkedKey;
 import io.ternmq.protocol.window.ParkedKeys;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.record.InFlightMessage;
@@ -54,8 +55,10 @@ final class LeaseJournal {
     /** The entries of messages that were parked. Only a record that lists their keys as parked may close them. */
     private final LongArrayList evicted = new LongArrayList();
 
-    /** The recorded entries that describe the parked keys; see {@link ParkedLeaseState}. */
-    private List<InFlightMessage> parkedEntries = List.of();
+    /** The parked keys as they are recorded; see {@link ParkedLeaseState}. */
+    private List<ParkedKey> recordedKeys = List.of();
+
+    private String recordedHeader = "";
 
     private long firstParkedOffset = ParkedKeys.NONE;
     private long recordedNextOffset;
@@ -73,8 +76,9 @@ final class LeaseJournal {
     }
 
     void restore(QueueLeaseState persisted, ParkedLeaseState decoded) {
-        parkedEntries = ParkedLeaseState.entries(decoded.nextOffset(), decoded.parked(), decoded.header());
-        firstParkedOffset = parkedEntries.isEmpty() ? ParkedKeys.NONE : persisted.nextOffset();
+        recordedKeys = decoded.parked();
+        recordedHeader = decoded.header();
+        firstParkedOffset = recordedKeys.isEmpty() ? ParkedKeys.NONE : persisted.nextOffset();
         recordedNextOffset = decoded.nextOffset();
         markOffset = persisted.markOffset();
         invisibleMs = persisted.invisibleMs();
@@ -112,7 +116,7 @@ final class LeaseJournal {
 
     /** Returns whether a new delivery may be recorded as parked, or lie further ahead than a restart looks. */
     boolean isParkingOutdated() {
-        return isParkedChanged || (!parkedEntries.isEmpty() && queue.nextOffset() > recordedNextOffset + MARK_AHEAD);
+        return isParkedChanged || (!recordedKeys.isEmpty() && queue.nextOffset() > recordedNextOffset + MARK_AHEAD);
     }
 
     private long entryOffset(long offset) {
@@ -159,14 +163,14 @@ final class LeaseJournal {
         if (involvesParking()) {
             entryCount += 1
                     + queue.parked().header().length()
-                    + (long) ParkedLeaseState.ENTRIES_PER_KEY * queue.parked().keyCount();
-            closedCount += (long) openCount + parkedEntries.size() + evicted.size();
+                    + (long) ParkedLeaseState.ENTRIES_PER_KEY * queue.window().storedKeyCount();
+            closedCount += (long) openCount + ParkedLeaseState.entryCount(recordedKeys, recordedHeader) + evicted.size();
         }
         return Decision.RECORDS_BYTES + InFlightMessage.BYTES * entryCount + Long.BYTES * closedCount;
     }
 
     private boolean involvesParking() {
-        return isParkedChanged || !parkedEntries.isEmpty();
+        return isParkedChanged || !recordedKeys.isEmpty();
     }
 
     /** Returns the lease changes since the last record. */
@@ -210,21 +214,18 @@ final class LeaseJournal {
     }
 
     private List<InFlightMessage> changedParkedEntries(Set<Long> obsolete) {
-        List<InFlightMessage> before = parkedEntries;
-        parkedEntries = ParkedLeaseState.entries(
-                queue.nextOffset(), queue.parked().all(), queue.parked().header());
+        List<ParkedKey> keys = queue.window().storedKeys();
+        String header = queue.parked().header();
         // An entry's offset follows from its index.
-        for (int i = parkedEntries.size(); i < before.size(); i++) {
-            obsolete.add(before.get(i).offset());
+        int countBefore = ParkedLeaseState.entryCount(recordedKeys, recordedHeader);
+        for (int i = ParkedLeaseState.entryCount(keys, header); i < countBefore; i++) {
+            obsolete.add(ParkedLeaseState.HEADER_OFFSET + i);
         }
-        List<InFlightMessage> changed = new ArrayList<>();
-        for (int i = 0; i < parkedEntries.size(); i++) {
-            InFlightMessage entry = parkedEntries.get(i);
-            obsolete.remove(entry.offset());
-            if (i >= before.size() || !entry.equals(before.get(i))) {
-                changed.add(entry);
-            }
-        }
+        List<InFlightMessage> changed = ParkedLeaseState.changedEntries(
+                queue.nextOffset(), keys, header, header.equals(recordedHeader) ? recordedKeys : List.of());
+        changed.forEach(entry -> obsolete.remove(entry.offset()));
+        recordedKeys = keys;
+        recordedHeader = header;
         return changed;
     }
 

@@ -101,7 +101,7 @@ public final class Leases {
         this.queues = log.queues();
         this.routing = new RoutingReader(log);
         this.deadlines = new Deadlines();
-        this.inFlight = new InFlightLimit(inFlightMax, limits);
+        this.inFlight = new InFlightLimit(inFlightMax, log.recordBytesMax(), limits);
         this.barriers = new OrderBarriers(this, log.queues(), progress);
         this.topics = new LeaseTopics(this, log, progress, claims, inFlight, barriers);
         this.fairGroups = new FairGroups(state, topics, deadlines, routing, limits);
@@ -707,7 +707,7 @@ public final class Leases {
         return offset >= queue.parked().firstOffset()
                 && routing.readKeys(queue, offset, 1) == 1
                 && routing.isKnown(0)
-                && queue.parked().all().stream().anyMatch(key -> routing.key(0).isIn(key, offset));
+                && queue.parked().contains(routing.key(0), offset);
     }
 
     private LeaseStatus acknowledge(LeaseHandle handle, Decision decision) {

@@ -7,7 +7,6 @@ import io.ternmq.protocol.receive.LeaseHandle;
 import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.window.DeliveryKeys;
 import io.ternmq.protocol.window.DeliveryWindow;
-import io.ternmq.protocol.window.ParkedKey;
 import io.ternmq.protocol.window.ParkedKeys;
 import io.ternmq.protocol.window.WindowEntry;
 import io.ternmq.shard.claim.AcknowledgedOffsets;
@@ -47,7 +46,7 @@ final class QueueLeases implements LeasedQueue {
     private final int queueId;
     private final int queueNo;
     private final InFlightLeases open = new InFlightLeases();
-    private final DeliveryWindow<MessageLease> window = new DeliveryWindow<>(this::freeCount, this::nextOffset);
+    private final DeliveryWindow<MessageLease> window = new DeliveryWindow<>(this::freeCount, this::nextOffset, this::keysMax);
     private final ParkedKeys parked = window.parked();
     private final AudienceRules audiences;
     private final QueueSelection selection;
@@ -69,6 +68,7 @@ final class QueueLeases implements LeasedQueue {
     private long lastRequestMs;
     private long lastDeliveryMs;
     private long lastOrderAllMs;
+    private int countedKeyCount;
     private boolean changed;
 
     /** @param floorOffset the committed offset */
@@ -134,8 +134,7 @@ final class QueueLeases implements LeasedQueue {
 
     private void countUnacknowledged() {
         committedNextOffset = nextOffset;
-        committedUnacknowledged =
-                open.size() + parked.all().stream().mapToLong(ParkedKey::count).sum();
+        committedUnacknowledged = open.size() + parked.messageCount();
     }
 
     int openCount() {
@@ -207,12 +206,17 @@ final class QueueLeases implements LeasedQueue {
         ParkedLeaseState decoded = ParkedLeaseState.of(persisted);
         journal.restore(persisted, decoded);
         nextOffset = Math.max(nextOffset, Math.min(decoded.nextOffset(), lastOffset));
-        parked.setHeader(decoded.header());
-        decoded.parked().forEach(key -> parked.put(key.within(floorOffset, nextOffset)));
+        window.restore(decoded.header(), decoded.parked(), floorOffset, nextOffset);
+        countKeys();
         decoded.open().forEach(message -> reopen(message, true, nowMs));
         long reachedEnd = Math.max(topic.index().endOffset(queueNo), Math.min(restoredEndOffset, lastOffset));
         long deliveredEnd = Math.min(persisted.markOffset(), reachedEnd);
-        while (nextOffset < deliveredEnd && hasCapacity()) {
+        // The window does not know yet which of the failed messages are stuck.
+        long openMax = IN_FLIGHT_MAX
+                + decoded.open().stream().filter(each -> each.attempts() > 0).count();
+        while (nextOffset < deliveredEnd
+                && open.size() < openMax
+                && topic.inFlight().hasCapacity(topic)) {
             if (open.get(nextOffset) == null) {
                 reopen(new InFlightMessage(nextOffset, 0, 0), false, nowMs); // may never have been delivered
             }
@@ -250,7 +254,7 @@ final class QueueLeases implements LeasedQueue {
     // ---------------------------------------------------------------- new messages
 
     boolean hasCapacity() {
-        if (open.size() >= IN_FLIGHT_MAX) {
+        if (ownCapacity() <= 0) {
             topic.inFlight().onPartitionFull();
             return false;
         }
@@ -259,7 +263,21 @@ final class QueueLeases implements LeasedQueue {
 
     /** Returns how many more messages may be in flight, provided that the queue {@link #hasCapacity}. */
     int capacity() {
-        return (int) Math.min(IN_FLIGHT_MAX - open.size(), topic.inFlight().capacity(topic));
+        return (int) Math.min(ownCapacity(), topic.inFlight().capacity(topic));
+    }
+
+    private int ownCapacity() {
+        return IN_FLIGHT_MAX + Math.min(window.stuckCount(), topic.inFlight().stuckMax()) - open.size();
+    }
+
+    private int keysMax() {
+        countKeys();
+        return topic.inFlight().keysMax(countedKeyCount);
+    }
+
+    private void countKeys() {
+        topic.inFlight().addKeys(window.storedKeyCount() - countedKeyCount);
+        countedKeyCount = window.storedKeyCount();
     }
 
     /** Returns the room that the window divides among its keys. */
@@ -350,8 +368,8 @@ final class QueueLeases implements LeasedQueue {
 
     private void onClosed(int count) {
         topic.inFlight().closed(topic, count);
-        if (open.size() < IN_FLIGHT_MAX && open.size() + count >= IN_FLIGHT_MAX) {
-            topic.signal(); // the queue is below its in-flight limit again
+        if (open.size() + count >= IN_FLIGHT_MAX) {
+            topic.signal(); // the queue may be below its in-flight limit again
         }
         markDirty();
     }
@@ -465,6 +483,8 @@ final class QueueLeases implements LeasedQueue {
         if ((delayMs >= FailedMessages.LONG_DELAY_MS && !staysInQueue)
                 || (window.isCrowdedByRetries() && !messageLease.isRestored())) {
             topic.failed(messageLease);
+        } else if (open.size() >= IN_FLIGHT_MAX) {
+            topic.signal(); // a stuck message takes no room
         }
         markDirty();
     }
@@ -675,6 +695,7 @@ final class QueueLeases implements LeasedQueue {
 
     /** Called when messages from the offset on are no longer parked. */
     void onParkedChanged(long fromOffset) {
+        countKeys();
         journal.onParkedChanged();
         topic.onProgress(queueId, fromOffset);
         advanceFloor();
@@ -747,6 +768,7 @@ final class QueueLeases implements LeasedQueue {
         open.clear();
         all.forEach(window::remove);
         boolean unused = parked.dropBefore(ParkedKeys.NONE);
+        countKeys();
         audiences.clear();
     }
 

@@ -12,6 +12,7 @@ final class QueueParking {
     private final QueueLeases queue;
     private final ParkedKeys parked;
     private boolean isWakeScheduled;
+    private int readsLeft;
 
     QueueParking(QueueLeases queue) {
         this.queue = queue;
@@ -40,7 +41,7 @@ final class QueueParking {
     }
 
     /**
-     * Reads the next messages of a parked key that has none in flight.
+     * Reads the next messages of the parked keys that need them.
      *
      * @return false if a key is still without a message, so that more may be available
      */
@@ -51,14 +52,13 @@ final class QueueParking {
 
         queue.dropParkedBefore(search.queues().minOffset(queue.queueNo()));
         long fromOffset = refillOffset(search);
-        if (fromOffset == ParkedKeys.NONE) {
-            return !queue.window().awaitsRules();
+        for (readsLeft = READS_MAX; readsLeft > 0 && fromOffset != ParkedKeys.NONE; fromOffset = refillOffset(search)) {
+            if (!scan(fromOffset, search)) {
+                return true;
+            }
+            queue.onParkedChanged(fromOffset);
         }
-        if (!scan(fromOffset, search)) {
-            return true;
-        }
-        queue.onParkedChanged(fromOffset);
-        return refillOffset(search) == ParkedKeys.NONE && !queue.window().awaitsRules();
+        return fromOffset == ParkedKeys.NONE && !queue.window().awaitsRules();
     }
 
     private long refillOffset(Search search) {
@@ -71,7 +71,7 @@ final class QueueParking {
 
         var scan = queue.window().refill(fromOffset);
         long offset = fromOffset;
-        for (int reads = 0; reads < READS_MAX && scan.needs(offset); reads++) {
+        for (; readsLeft > 0 && scan.needs(offset); readsLeft--) {
             int count = reader.readKeys(queue, offset, RoutingReader.COUNT_MAX);
             if (count <= 0) {
                 break;

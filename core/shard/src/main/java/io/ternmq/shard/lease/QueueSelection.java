@@ -290,6 +290,7 @@ final class QueueSelection {
     }
 
     private boolean admitAhead(Search search) {
+        window.parkThrottled(search.nowMs(), next(search) == null, queue::evict);
         int queueCount = queue.topic().queueCount();
         long endBytes = search.routing().readBytes() + AHEAD_BYTES_MAX / queueCount;
         for (int reads = 0;

@@ -40,7 +40,7 @@ public record ParkedLeaseState(long nextOffset, List<InFlightMessage> open, List
             return new ParkedLeaseState(stored.nextOffset(), entries, List.of(), "");
         }
         long[] values = entries.stream()
-                .takeWhile(entry -> entry.offset() < HEADER_OFFSET / 2)
+                .takeWhile(entry -> isKeyEntry(entry.offset()))
                 .mapToLong(InFlightMessage::visibleMs)
                 .toArray();
         List<ParkedKey> parked = new ArrayList<>();
@@ -60,25 +60,50 @@ public record ParkedLeaseState(long nextOffset, List<InFlightMessage> open, List
         return new ParkedLeaseState(values[0], open, parked, header.toString());
     }
 
-    /** Returns the entries that describe the parked keys; none if there is none. */
-    public static List<InFlightMessage> entries(long nextOffset, List<ParkedKey> parked, String header) {
-        if (parked.isEmpty()) {
-            return List.of();
-        }
+    /** Returns the number of entries that describe the parked keys. */
+    public static int entryCount(List<ParkedKey> parked, String header) {
+        return parked.isEmpty() ? 0 : 1 + header.length() + ENTRIES_PER_KEY * parked.size();
+    }
+
+    /**
+     * Returns the entries that describe the parked keys, without those that are stored already.
+     *
+     * @param stored the keys that are stored under the same header
+     */
+    public static List<InFlightMessage> changedEntries(
+            long nextOffset, List<ParkedKey> parked, String header, List<ParkedKey> stored) {
         List<InFlightMessage> entries = new ArrayList<>();
-        entries.add(new InFlightMessage(HEADER_OFFSET, header.length(), nextOffset));
-        header.chars().forEach(character -> add(entries, character));
-        for (ParkedKey each : parked) {
-            add(entries, each.key() >>> Integer.SIZE, each.key() & LOW_BITS);
-            add(entries, each.fromOffset(), each.endOffset(), each.count());
+        if (!parked.isEmpty()) {
+            entries.add(new InFlightMessage(HEADER_OFFSET, header.length(), nextOffset));
+        }
+        for (int i = 0; !parked.isEmpty() && stored.isEmpty() && i < header.length(); i++) {
+            entries.add(new InFlightMessage(HEADER_OFFSET + 1 + i, 0, header.charAt(i)));
+        }
+        for (int i = 0; i < parked.size(); i++) {
+            if (i < stored.size() && parked.get(i).equals(stored.get(i))) {
+                continue;
+            }
+            long[] values = values(parked.get(i));
+            long[] before = i < stored.size() ? values(stored.get(i)) : null;
+            long offset = HEADER_OFFSET + 1 + header.length() + (long) ENTRIES_PER_KEY * i;
+            for (int n = 0; n < ENTRIES_PER_KEY; n++) {
+                if (before == null || before[n] != values[n]) {
+                    entries.add(new InFlightMessage(offset + n, 0, values[n]));
+                }
+            }
         }
         return entries;
     }
 
-    private static void add(List<InFlightMessage> entries, long... values) {
-        for (long value : values) {
-            entries.add(new InFlightMessage(HEADER_OFFSET + entries.size(), 0, value));
-        }
+    private static long[] values(ParkedKey key) {
+        return new long[] {
+            key.key() >>> Integer.SIZE, key.key() & LOW_BITS, key.fromOffset(), key.endOffset(), key.count()
+        };
+    }
+
+    /** Returns whether an entry describes parked keys, and is no message. */
+    public static boolean isKeyEntry(long entryOffset) {
+        return entryOffset < HEADER_OFFSET / 2;
     }
 
     public static long entryOffset(long messageOffset, long firstParkedOffset) {

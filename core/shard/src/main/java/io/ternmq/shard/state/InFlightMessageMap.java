@@ -1,6 +1,7 @@
 package io.ternmq.shard.state;
 
 import io.ternmq.shard.record.InFlightMessage;
+import io.ternmq.shard.record.ParkedLeaseState;
 import java.util.Arrays;
 import java.util.List;
 import org.agrona.collections.Long2LongHashMap;
@@ -42,6 +43,15 @@ final class InFlightMessageMap {
 
     int size() {
         return values.size();
+    }
+
+    /** Like {@link #size}, without the entries that describe parked keys. */
+    long messageCount() {
+        return contains(ParkedLeaseState.HEADER_OFFSET)
+                ? values.keySet().stream()
+                        .filter(offset -> !ParkedLeaseState.isKeyEntry(offset))
+                        .count()
+                : size();
     }
 
     boolean isEmpty() {

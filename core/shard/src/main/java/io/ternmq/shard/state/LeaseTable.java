@@ -69,7 +69,7 @@ public final class LeaseTable {
         for (Map<String, Map<Queue, Row>> groups : buckets) {
             for (Map<Queue, Row> queues : groups.values()) {
                 for (Row row : queues.values()) {
-                    count += row.open.size();
+                    count += row.open.messageCount();
                 }
             }
         }

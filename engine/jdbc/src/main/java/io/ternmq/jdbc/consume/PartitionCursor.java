@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PartitionCursor {
 
-    /** The maximum number of unacknowledged messages. At this count, the partition delivers no new messages. */
+    /** With this many unacknowledged messages, besides the stuck ones, the partition delivers no new messages. */
     static final int UNACKED_MAX = 4_096;
 
     /** A failover loses the latest commits, so the latest dead letters show whether it has lost any. */
@@ -59,7 +59,7 @@ final class PartitionCursor {
     private final int part;
     private final long epoch;
     private final TreeMap<Long, UnackedMessage> unacked = new TreeMap<>();
-    private final DeliveryWindow<UnackedMessage> window = new DeliveryWindow<>(this::freeCount, this::next);
+    private final DeliveryWindow<UnackedMessage> window = new DeliveryWindow<>(this::freeCount, this::next, () -> ParkedKeys.KEYS_MAX);
     private final ParkedKeys parked = window.parked();
     private final DeliveryPace pace = new DeliveryPace();
     private final Deque<MessageRow> prefetched = new ArrayDeque<>();
@@ -126,8 +126,7 @@ final class PartitionCursor {
         UnackedText.Order order = text.order();
 
         long storedLimit = order == null ? claim.limit() : order.limit();
-        parked.setHeader(text.header());
-        text.parked().forEach(key -> parked.put(key.within(begin, end)));
+        window.restore(text.header(), text.parked(), begin, end);
         // After a failover that lost commits, the stored offset may be beyond the end.
         this.next = Math.max(begin, Math.min(Math.max(text.next(), Math.min(storedLimit, end)), end));
         for (UnackedMessage each : text.open()) {
@@ -197,7 +196,11 @@ final class PartitionCursor {
     private int freeCount() {
         long byBytes = Math.max(
                 FAIR_FREE_MIN, Math.max(FAIR_COUNT_MIN, FAIR_BYTES_MAX / meanRowBytes) - window.waitingCount());
-        return hasMemory ? (int) Math.min(UNACKED_MAX - unacked.size(), window.isFair() ? byBytes : UNACKED_MAX) : 0;
+        return hasMemory ? (int) Math.min(capacity(), window.isFair() ? byBytes : UNACKED_MAX) : 0;
+    }
+
+    private int capacity() {
+        return UNACKED_MAX + Math.min(window.stuckCount(), ParkedKeys.KEYS_MAX) - unacked.size();
     }
 
     /** Returns whether the keys of all unacknowledged messages are known, so that their leases are counted. */
@@ -282,7 +285,7 @@ final class PartitionCursor {
 
     /** Returns the next offset to prefetch, or -1 if enough is buffered. */
     long prefetchOffset(int aheadMax) {
-        return prefetched.size() >= aheadMax || unacked.size() >= UNACKED_MAX ? -1 : next + prefetched.size();
+        return prefetched.size() >= aheadMax || isFull() ? -1 : next + prefetched.size();
     }
 
     long prefetchedBytes() {
@@ -421,6 +424,7 @@ final class PartitionCursor {
     /** Moves prefetched messages into the window, and returns whether there were any. */
     private boolean admit(int countMax, Predicate<MessageRow> wanted, long nowMs) {
         long before = next;
+        window.parkThrottled(nowMs, nextDeliverable() == null, this::remove);
         while (next - before < countMax
                 && canAdvance()
                 && (next < gate.limit(number)
@@ -498,7 +502,7 @@ final class PartitionCursor {
     }
 
     private boolean canAdvance() {
-        return next < limit && unacked.size() < UNACKED_MAX && !prefetched.isEmpty() && addedEnd == ALL_ADDED;
+        return next < limit && !isFull() && !prefetched.isEmpty() && addedEnd == ALL_ADDED;
     }
 
     private void updateStatuses(long nowMs) {
@@ -588,8 +592,11 @@ final class PartitionCursor {
     }
 
     /** Returns the offset of the rows that {@link #refill} needs, or {@link ParkedKeys#NONE}. */
-    long refillOffset(long nowMs) {
-        return addedEnd == ALL_ADDED ? window.refillOffset(nowMs, nextDeliverable() == null) : ParkedKeys.NONE;
+    long refillOffset(boolean mayGrow, long nowMs) {
+        hasMemory = mayGrow;
+        long offset = addedEnd == ALL_ADDED ? window.refillOffset(nowMs, nextDeliverable() == null) : ParkedKeys.NONE;
+        hasMemory = true;
+        return offset;
     }
 
     /**
@@ -817,7 +824,7 @@ final class PartitionCursor {
     }
 
     boolean isFull() {
-        return unacked.size() >= UNACKED_MAX;
+        return capacity() <= 0;
     }
 
     /** Detaches a lease from its member. Any process can then settle the lease, but only through the database. */
@@ -911,7 +918,7 @@ final class PartitionCursor {
                 window(),
                 hasOrder
                         ? new UnackedText.Order(
-                                newLimit, parked.all(), hasParked() ? parked.header() : "", window.isOrdered())
+                                newLimit, window.storedKeys(), hasParked() ? parked.header() : "", window.isOrdered())
                         : null);
         var claim = new ClaimCheckpoint(group, part, epoch, committed, text.mark(newLimit), text.write());
         return new PendingCheckpoint(this, claim, next, newLimit);

@@ -39,7 +39,7 @@ public record StoredProgress(
                 text.open().stream()
                         .map(each -> new Pending(each.pos, each.attempts, each.dueMs, each.isReleased))
                         .toList(),
-                text.parked(),
+                text.parked().stream().filter(key -> !key.isEmpty()).toList(),
                 text.header(),
                 text.isOrdered());
     }

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -25,6 +26,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class WindowParkingTest {
+    /** More than a window holds. */
+    private static final int MANY = Integer.getInteger("ternmq.keys", 5_000);
+
     private final List<String> log = new ArrayList<>();
     private final Map<String, BitSet> unhandled = new HashMap<>();
     private FairKeys fairKeys;
@@ -32,6 +36,8 @@ class WindowParkingTest {
 
     private int perKeyMax = 64;
     private long leaseMs = 1_000;
+    private boolean failsAtOnce;
+    private int handledCount;
     private byte[] body = {};
     private long nowMs = 1_000_000;
     private ClaimCheckpoint stored = new ClaimCheckpoint(1, 1, 1, 0, 0, "");
@@ -141,6 +147,68 @@ class WindowParkingTest {
         drain("healthy"::equals);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {UNORDERED, 1})
+    void everyOneOfManyThrottledTenantsGetsItsTurns(int perKey) {
+        perKeyMax = perKey;
+        fairBy("user", Map.of("fair.rate", "0.001"));
+        IntStream.range(0, MANY).forEach(tenant -> send("tenant" + tenant, 8));
+        send("small", 1);
+
+        drain("small"::equals, key -> true);
+        assertThat(cursor.window()).hasSizeLessThanOrEqualTo(PartitionCursor.UNACKED_MAX);
+        for (int round = 1; round <= 2; round++) {
+            int leftCount = MANY * (8 - round);
+            stepUntil(() -> unhandledCount() == leftCount, key -> true);
+            nowMs += 1_000_000;
+        }
+    }
+
+    @Test
+    void aKeyIsDeliveredFromBehindManyStuckOnes() {
+        perKeyMax = 1;
+        leaseMs = 3_600_000;
+        failsAtOnce = true;
+        IntStream.range(0, MANY).forEach(key -> send("stuck" + key, 8));
+        send("other", 1);
+
+        drain("other"::equals);
+        cursor = new PartitionCursor(stored, 0, log.size(), nowMs);
+        send("later", 1);
+        drain("later"::equals);
+
+        nowMs += leaseMs;
+        drain(key -> true);
+    }
+
+    @Test
+    void aNewOwnerRepeatsNothingAfterANewHeaderHasCutAcrossTheBacklogs() {
+        perKeyMax = UNORDERED;
+        fairBy("user", Map.of("fair.paused.big-eu", "true"));
+        for (int i = 0; i < 600; i++) {
+            send("big-eu", 1);
+            send("big-us", 1);
+        }
+        drain("big-us"::equals, key -> true);
+        fairBy("tenant", Map.of("fair.paused.big", "true"));
+        IntStream.range(0, 40).forEach(i -> send("big-" + i, 300));
+        send("healthy", 1);
+        drain("healthy"::equals, key -> true);
+        assertThat(StoredProgress.of(stored.committed(), stored.unacked()).header())
+                .isEqualTo("tenant");
+
+        cursor.close();
+        cursor = new PartitionCursor(cursor.finalCheckpoint().checkpoint(), 0, log.size(), nowMs);
+        fairBy("tenant", Map.of());
+        drain(key -> true);
+
+        assertThat(handledCount).isEqualTo(log.size());
+    }
+
+    private int unhandledCount() {
+        return log.size() - handledCount;
+    }
+
     private void fairBy(String header) {
         fairBy(header, Map.of("fair.paused.hot0", "true"));
     }
@@ -181,18 +249,28 @@ class WindowParkingTest {
     }
 
     private void drain(Predicate<String> keys) {
-        for (int steps = 0;
-                unhandled.keySet().stream()
-                        .anyMatch(keys.and(key -> !unhandled.get(key).isEmpty()));
-                steps++) {
+        drain(keys, keys);
+    }
+
+    private void drain(Predicate<String> keys, Predicate<String> succeeds) {
+        List<BitSet> awaited =
+                unhandled.keySet().stream().filter(keys).map(unhandled::get).toList();
+        stepUntil(() -> awaited.stream().allMatch(BitSet::isEmpty), succeeds);
+    }
+
+    private void stepUntil(BooleanSupplier isDone, Predicate<String> succeeds) {
+        for (int steps = 0; !isDone.getAsBoolean(); steps++) {
             assertThat(steps).isLessThan(10_000);
-            step(keys);
+            step(succeeds);
             checkpoint();
         }
     }
 
     private void step(Predicate<String> succeeds) {
         nowMs += 200;
+        if (fairKeys != null) {
+            fairKeys.advanceTo(nowMs);
+        }
         boolean unusedIsCounted = cursor.setFairKeys(fairKeys, nowMs);
         long from = cursor.prefetchOffset(512);
         if (from >= 0 && from < log.size()) {
@@ -202,7 +280,7 @@ class WindowParkingTest {
             cursor.load(each, rows(each.pos, 1).get(0));
             each.isForeign &= each.dueMs > nowMs;
         }
-        long refillOffset = cursor.refillOffset(nowMs);
+        long refillOffset = cursor.refillOffset(true, nowMs);
         if (refillOffset != ParkedKeys.NONE) {
             cursor.refill(refillOffset, rows(refillOffset, 256), true, nowMs);
         }
@@ -221,6 +299,9 @@ class WindowParkingTest {
                         .isTrue();
                 offsets.clear(offset);
                 cursor.ack(offset);
+                handledCount++;
+            } else if (failsAtOnce) {
+                cursor.release(cursor.unacked(each.row().pos()), nowMs + leaseMs, each.attempt());
             }
         }
         boolean unused = cursor.isFull() && cursor.parkIfStalled(nowMs);
