@@ -37,6 +37,7 @@ import io.ternmq.shard.retention.PeerGroups;
 import io.ternmq.shard.tail.LogTail;
 import io.ternmq.shard.tail.QueueWatch;
 import io.ternmq.shard.tail.TailCursor;
+import io.ternmq.shard.timer.CancelledSends;
 import io.ternmq.shard.timer.MovedTimers;
 import io.ternmq.shard.transaction.Transactions;
 import io.ternmq.shard.upgrade.Upgrade;
@@ -66,6 +67,7 @@ public final class Shard implements AutoCloseable {
     private final Catalog catalog;
     private final Thread thread;
     private final MemoryAccount memory;
+    private final CancelledSends cancelledSends = new CancelledSends();
     private final MovedTimers movedTimers = new MovedTimers(LimitKind.RESCHEDULED_MESSAGES.max());
 
     /** Held for the last iteration, and afterwards by any thread that rejects what is left in the mailbox. */
@@ -256,6 +258,10 @@ public final class Shard implements AutoCloseable {
     /** Returns the transaction service. Callers may use only its thread-safe methods. */
     public Transactions transactions() {
         return loop.transactions();
+    }
+
+    public CancelledSends cancelledSends() {
+        return cancelledSends;
     }
 
     public MovedTimers movedTimers() {

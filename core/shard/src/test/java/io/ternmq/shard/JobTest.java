@@ -61,14 +61,19 @@ class JobTest {
 
     /** @param body also the message id */
     private JobOutcome run(JobRequest request, String body, long delayMs) {
+        return run(SendOptions.of(request), body, delayMs);
+    }
+
+    private JobOutcome run(SendOptions options, String body, long delayMs) {
+        JobRequest request = Objects.requireNonNull(options.job());
         Topic topic = Objects.requireNonNull(shard.shard().catalog().topic(TOPIC));
         if (request.isCancel()) {
-            return shard.ask(outcome -> JobRule.cancel(topic, SendOptions.of(request), outcome));
+            return shard.ask(outcome -> JobRule.cancel(topic, options, outcome));
         }
         Map<String, String> properties =
                 new HashMap<>(Map.of(PropertyNames.UNIQUE_KEY, body, PropertyNames.JOB_KEY, request.key()));
         TimerRule.addDestination(properties, TOPIC, 0, shard.clock.time() + delayMs);
-        var rule = new JobRule(topic, SendOptions.of(request), body);
+        var rule = new JobRule(topic, options, body);
         var sent = new ShardFixture.Sent(rule, topic.queueNo(0), shard.message(Names.TIMER_TOPIC, 0, body, properties));
         assertThat(shard.shard().submit(sent)).isTrue();
         shard.work();
@@ -204,6 +209,21 @@ class JobTest {
         shard.advance(1_000);
 
         assertThat(run(new JobRequest(Action.CANCEL, "doc", 0, ""), 0)).isEqualTo(JobOutcome.CANCELLED);
+    }
+
+    @Test
+    void anAttemptThatIsLateByManyMinutesDoesNotBringACancelledJobBack() {
+        var request = new JobRequest(Action.REPLACE, "doc", 0, "call");
+        String wire = new SendOptions(request, "", true, List.of()).format();
+        run(SendOptions.parse(request, wire), "id", HOUR_MS);
+        run(new JobRequest(Action.CANCEL, "doc", 0, ""), 0);
+        shard.advance(HOUR_MS / 2);
+
+        run(request, "id", HOUR_MS);
+
+        shard.advance(2 * HOUR_MS);
+        assertThat(shard.read(TOPIC)).isEmpty();
+        assertThat(entries()).isZero();
     }
 
     @Test

@@ -129,6 +129,41 @@ class TimedMessagesTest {
     }
 
     @Test
+    void aRecallEndsEveryEarlierAttemptOfItsSendAndNoOtherSend() {
+        attempt("paid", 0);
+        attempt("other content", 0);
+        goTo(3_000);
+        String handle = handleOf(attempt("paid", 3_000));
+
+        assertThat(recall("orders", handle).code()).isEqualTo(ResponseCode.SUCCESS);
+        assertThat(attempt("paid", 1_500).code()).as("arrives late").isEqualTo(ResponseCode.SYSTEM_ERROR);
+        goTo(4_000);
+        assertThat(attempt("paid", 4_000).code()).as("is sent again").isEqualTo(ResponseCode.SUCCESS);
+        assertThat(recall("orders", handle).code()).isEqualTo(ResponseCode.SUCCESS);
+
+        assertThat(TestClient.text(client.ask(RequestCode.GET_TIMER_METRICS, Map.of())))
+                .contains("\"orders\":{\"count\":2");
+    }
+
+    @Test
+    void aRecallSaysThatAnEarlierAttemptWasDelivered() {
+        attempt("paid", 0);
+        goTo(3_000);
+        String handle = handleOf(attempt("paid", 3_000));
+        goTo(61_000);
+        awaitOffset(1);
+
+        assertThat(recall("orders", handle).remark()).contains("delivered already");
+    }
+
+    private RemotingFrame attempt(String body, long bornMs) {
+        Map<String, Object> fields =
+                BrokerFixture.sendFields("orders", 0, Map.of("UNIQ_KEY", "id", "TIMER_DELAY_SEC", "60"));
+        fields.put("g", BrokerFixture.START_MS + bornMs);
+        return client.ask(RequestCode.SEND_MESSAGE_V2, fields, body);
+    }
+
+    @Test
     void aHandleThatIsNoneIsRefused() {
         assertThat(recall("orders", "?").code()).isEqualTo(ResponseCode.ILLEGAL_OPERATION);
         assertThat(recall("orders", handleOf("others", "m", 1_000)).remark()).contains("topic");

@@ -32,6 +32,7 @@ import io.ternmq.shard.record.MessageId;
 import io.ternmq.shard.timer.JobRule;
 import io.ternmq.shard.timer.PlaceTimer;
 import io.ternmq.shard.timer.PlaceTimers;
+import io.ternmq.shard.timer.SendAttempt;
 import io.ternmq.shard.timer.TimerCallRule;
 import io.ternmq.shard.timer.TimerKey;
 import io.ternmq.shard.timer.TimerRule;
@@ -120,6 +121,15 @@ final class Placement {
         return writer.properties().isTimed()
                 && !writer.options().requestId().isEmpty()
                 && shard.featureLevel().has(Feature.SEND_OPTIONS);
+    }
+
+    /** Returns 0 unless a cancellation must find this message as a {@link SendAttempt}. */
+    private static long attemptHash(Request request, RecordWriter writer) {
+        return writer.retriesUnmarked()
+                        && writer.properties().isTimed()
+                        && writer.properties().uniqueKeyLength() > 0
+                ? SendAttempt.indexHash(request.topic().name(), writer.property(PropertyNames.UNIQUE_KEY))
+                : 0;
     }
 
     private static AppendRule once(Request request, RecordWriter writer, LongFunction<AppendRule> rule) {
@@ -292,7 +302,7 @@ final class Placement {
         if (writer.alongside() != AppendRule.NONE) {
             rule = new TimerWithChanges(new PlaceTimer(key), writer.alongside());
         } else if (!isRepeatable(writer)) {
-            rule = deduplicated(request, writer, message, new PlaceTimer(key));
+            rule = deduplicated(request, writer, message, new PlaceTimer(key, attemptHash(request, writer)));
         } else if (request.topic().deduplicationMs() == 0) { // a cluster need not guess whether this is a retry
             rule = once(request, writer, hash -> new PlaceTimer(key, hash));
         } else {
@@ -395,6 +405,7 @@ final class Placement {
             @Nullable TimerKey timer,
             EncodedMessage message) {
         return new SendCommand(request, listener, rule, queueNo, timer, message)
+                .unlessCancelled(shard.cancelledSends(), attemptHash(request, writer))
                 .withUniqueKey(
                         writer.uniqueKeyIndex(message.length()),
                         writer.properties().uniqueKeyLength());

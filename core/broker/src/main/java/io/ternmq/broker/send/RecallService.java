@@ -3,24 +3,40 @@ package io.ternmq.broker.send;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.LoopCallback;
+import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
+import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.timer.DeliveredTimers;
 import io.ternmq.shard.timer.MovedTimers;
 import io.ternmq.shard.timer.RecallHandle;
 import io.ternmq.shard.timer.RecallTimer;
+import io.ternmq.shard.timer.SendAttempt;
 import io.ternmq.shard.timer.TimerKey;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Recalls timed messages and reports a definite outcome for each. Thread-safe. */
 public final class RecallService {
     private final Broker broker;
     private final Shard shard;
     private final String brokerName;
+    private final OtherShards others;
+
+    /** Runs {@link #cancelAttempts} in the topic's other shards. */
+    public interface OtherShards {
+        void cancelAttempts(Client client, SendAttempt last, Callback<Boolean> callback);
+    }
 
     /** @param brokerName the name in this broker's recall handles */
-    public RecallService(Broker broker, String brokerName) {
+    public RecallService(Broker broker, String brokerName, OtherShards others) {
+        this.others = others;
         this.broker = broker;
         this.shard = broker.shard();
         this.brokerName = brokerName;
@@ -74,7 +90,7 @@ public final class RecallService {
 
     private void onRecallResult(Client client, TimerKey key, int count, Callback<String> callback) {
         if (count > 0) {
-            callback.onSuccess(key.uniqueKey());
+            cancelCopies(client, key, callback);
             return;
         }
         TimerKey moved = MovedTimers.resolve(key, shard.catalog()::setting);
@@ -85,7 +101,7 @@ public final class RecallService {
                         client.replies(),
                         scratch -> {
                             RejectedException reason = wasSentEarly || delivered.contains(moved, scratch)
-                                    ? notRecallable("the message " + key.uniqueKey() + " was delivered already")
+                                    ? delivered(key)
                                     : new RejectedException(
                                             ErrorCode.UNKNOWN_MESSAGE,
                                             "no timed message " + key.uniqueKey() + " is known there");
@@ -95,6 +111,88 @@ public final class RecallService {
         if (!submitted) {
             throw RejectedException.busy();
         }
+    }
+
+    /** The retries of RocketMQ's clients can leave copies with other due times, and in other shards. */
+    private void cancelCopies(Client client, TimerKey key, Callback<String> callback) {
+        Callback<Boolean> done = Callback.of(
+                areCancelled -> {
+                    if (areCancelled) {
+                        callback.onSuccess(key.uniqueKey());
+                    } else {
+                        callback.onRejected(delivered(key));
+                    }
+                },
+                failure -> callback.onUnknown("a copy of the message may still wait; recall again: " + failure.detail()));
+        findAttempts(client, key, done, attempts -> attempts.stream()
+                .filter(attempt -> attempt.dueMs() == key.dueMs())
+                .max(Comparator.comparingLong(SendAttempt::bornMs))
+                .ifPresentOrElse(
+                        last -> cancelAttempts(
+                                client,
+                                last,
+                                key,
+                                done.after(here -> others.cancelAttempts(
+                                        client, last, done.after(elsewhere -> done.onSuccess(here && elsewhere))))),
+                        () -> done.onSuccess(true)));
+    }
+
+    /** Cancels this shard's earlier attempts of another shard's send. The result is false if one was delivered. */
+    public void cancelAttempts(Client client, SendAttempt last, Callback<Boolean> callback) {
+        client.principal().requireSend(last.topic());
+        cancelAttempts(client, last, null, callback);
+    }
+
+    private void cancelAttempts(
+            Client client, SendAttempt last, @Nullable TimerKey cancelled, Callback<Boolean> callback) {
+        shard.cancelledSends().add(last);
+        // Once this command is committed, an earlier attempt is in the key index or will never be stored.
+        Callback<Boolean> committed = callback.after(done -> findAttempts(client, last.key(), callback, attempts -> {
+            Iterator<TimerKey> timers = attempts.stream()
+                    .filter(attempt -> attempt.leadsTo(last))
+                    .map(SendAttempt::key)
+                    .filter(timer -> !timer.equals(cancelled))
+                    .distinct()
+                    .iterator();
+            cancelEach(client, timers, true, callback);
+        }));
+        client.submit(StateCommand.read(new LoopCallback<>(client, committed), decision -> true), callback);
+    }
+
+    private void cancelEach(Client client, Iterator<TimerKey> timers, boolean areCancelled, Callback<Boolean> callback) {
+        if (!timers.hasNext()) {
+            callback.onSuccess(areCancelled);
+            return;
+        }
+        TimerKey timer = timers.next();
+        // A cancelled timer is no longer found once it is due.
+        Callback<Integer> next = callback.after(count -> read(
+                client,
+                scratch -> count == 0 && new DeliveredTimers(shard.keys(), shard.reader()).contains(timer, scratch),
+                callback.after(isDelivered -> cancelEach(client, timers, areCancelled && !isDelivered, callback))));
+        client.submit(new RecallTimer(shard.reader(), shard.queues(), timer, new LoopCallback<>(client, next)), callback);
+    }
+
+    private void findAttempts(Client client, TimerKey id, Callback<Boolean> failed, Consumer<List<SendAttempt>> next) {
+        read(client, scratch -> SendAttempt.find(id, shard.keys(), shard.reader(), scratch), failed.after(next));
+    }
+
+    private <T> void read(Client client, Function<ReadScratch, T> reading, Callback<T> callback) {
+        boolean isSubmitted = broker.readers()
+                .submit(
+                        client.replies(),
+                        scratch -> {
+                            T result = reading.apply(scratch);
+                            return () -> callback.onSuccess(result);
+                        },
+                        () -> callback.onUnknown("the log could not be read"));
+        if (!isSubmitted) {
+            callback.onRejected(RejectedException.busy());
+        }
+    }
+
+    private static RejectedException delivered(TimerKey key) {
+        return notRecallable("the message " + key.uniqueKey() + " was delivered already");
     }
 
     private static RejectedException notRecallable(String detail) {

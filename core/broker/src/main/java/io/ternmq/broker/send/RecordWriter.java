@@ -60,6 +60,7 @@ final class RecordWriter {
     private SendOptions options = SendOptions.NONE;
     private AppendRule alongside = AppendRule.NONE;
     private boolean allowsWide;
+    private boolean retriesUnmarked;
     private boolean hasTrustedOrigin;
 
     private FeatureLevel level = FeatureLevel.OLDEST;
@@ -90,6 +91,7 @@ final class RecordWriter {
         allowsWide = produceRequest.allowsWide() && level.has(Feature.WIDE_RECORDS);
         producerGroup = produceRequest.producerGroup();
         options = produceRequest.options();
+        retriesUnmarked = produceRequest.retriesUnmarked();
         alongside = produceRequest instanceof AtomicProduceRequest atomic ? atomic.alongside() : AppendRule.NONE;
         hasTrustedOrigin = produceRequest instanceof AtomicProduceRequest atomic && atomic.hasTrustedOrigin();
         if (template != null) {
@@ -275,6 +277,10 @@ final class RecordWriter {
 
     String producerGroup() {
         return producerGroup;
+    }
+
+    boolean retriesUnmarked() {
+        return retriesUnmarked;
     }
 
     SendOptions options() {

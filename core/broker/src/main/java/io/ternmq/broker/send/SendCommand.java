@@ -27,6 +27,7 @@ import io.ternmq.shard.dedup.ProducerBatchRule;
 import io.ternmq.shard.dedup.RetriedBatchRule;
 import io.ternmq.shard.record.DeduplicationEntry;
 import io.ternmq.shard.record.MessageId;
+import io.ternmq.shard.timer.CancelledSends;
 import io.ternmq.shard.timer.JobRule;
 import io.ternmq.shard.timer.RecallHandle;
 import io.ternmq.shard.timer.TimerCallRule;
@@ -53,6 +54,8 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
     private @Nullable RejectedException rejection;
     private @Nullable UserQuota quota;
     private boolean isCounted;
+    private @Nullable CancelledSends cancelled;
+    private long attemptHash;
     private @Nullable Supplier<RejectedException> noSpace;
 
     /**
@@ -102,6 +105,13 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
     SendCommand withUniqueKey(int index, int length) {
         uniqueKeyIndex = index;
         uniqueKeyLength = length;
+        return this;
+    }
+
+    /** @param newAttemptHash see {@link CancelledSends#shutsOut}; 0 if no cancellation concerns the message */
+    SendCommand unlessCancelled(CancelledSends sends, long newAttemptHash) {
+        cancelled = newAttemptHash == 0 ? null : sends;
+        attemptHash = newAttemptHash;
         return this;
     }
 
@@ -192,6 +202,11 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
 
     @Override
     protected boolean isAdmitted(Decision decision) {
+        if (cancelled != null
+                && cancelled.shutsOut(attemptHash, request.topic().name(), record(0, new MessageRecord()))) {
+            markUnknown("a later attempt has stored this message, and it was cancelled");
+            return false;
+        }
         if (noSpace != null) {
             decision.forbidMessages(noSpace);
         }

@@ -91,6 +91,11 @@ public interface ProduceRequest {
         return null;
     }
 
+    /** Returns whether the client may repeat a send with the same id, without {@linkplain #options saying} so. */
+    default boolean retriesUnmarked() {
+        return false;
+    }
+
     /** Returns whether the message type must match the topic's declared type. RocketMQ's older clients are exempt. */
     default boolean enforcesMessageType() {
         return false;

@@ -23,6 +23,9 @@ public record SendIdentity(
     /** How long a request is remembered at least. */
     public static final long KEPT_MS_MIN = 60_000;
 
+    /** The same for a request that has an unanswered attempt. TCP gives that attempt up after about a quarter of it. */
+    public static final long LOST_KEPT_MS = 3_600_000;
+
     /**
      * @param scope what must be equal too, such as a job's key
      * @param messageId may be empty, as may the request id

@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param isRetry whether an earlier attempt may have been stored
  * @param abandoned the sender's earlier calls for the same job key or message id, whose outcome it has never learned.
  *     They must not take effect after this one
+ * @param followsLostAttempt whether the sender knows of an unanswered attempt, which may therefore still arrive
  */
-public record SendOptions(@Nullable JobRequest job, String requestId, boolean isRetry, List<Call> abandoned) {
+public record SendOptions(
+        @Nullable JobRequest job, String requestId, boolean isRetry, List<Call> abandoned, boolean followsLostAttempt) {
     public static final SendOptions NONE = new SendOptions(null, "", false, List.of());
     public static final int ABANDONED_MAX = 8;
 
@@ -38,13 +40,18 @@ public record SendOptions(@Nullable JobRequest job, String requestId, boolean is
         }
     }
 
+    /** For a sender that says whether it is retrying. */
+    public SendOptions(@Nullable JobRequest job, String requestId, boolean isRetry, List<Call> abandoned) {
+        this(job, requestId, isRetry, abandoned, isRetry);
+    }
+
     public static SendOptions of(JobRequest job) {
         return new SendOptions(job, "", false, List.of());
     }
 
     /** Returns the options of a sender that does not say whether it is retrying. */
     public static SendOptions ofAnyAttempt(String requestId) {
-        return new SendOptions(null, requestId, true, List.of());
+        return new SendOptions(null, requestId, true, List.of(), false);
     }
 
     /** Returns the options for a send that is never repeated. */
@@ -73,10 +80,17 @@ public record SendOptions(@Nullable JobRequest job, String requestId, boolean is
                 : JobRequest.identity(action, job.key(), call.messageId(), call.requestId(), windowMs);
     }
 
+    /** Returns how long the request of this send's own call, or of an abandoned one, must be remembered. */
+    public long requestKeptMs(Call call, SendIdentity identity) {
+        return followsLostAttempt || abandoned.contains(call)
+                ? Math.max(identity.keptMs(), SendIdentity.LOST_KEPT_MS)
+                : identity.keptMs();
+    }
+
     /** Returns the form in a remoting request, without the job. No id may contain a space. */
     public String format() {
         var words = new StringJoiner(" ");
-        if (!requestId.isEmpty()) {
+        if (!requestId.isEmpty() || isRetry) {
             words.add((isRetry ? "retry=" : "request=") + requestId);
         }
         for (Call call : abandoned) {

@@ -98,6 +98,7 @@ public final class Messaging {
                 ChangeJob.class,
                 FindOrCreateTopic.class,
                 FindDuplicates.class,
+                CancelAttempts.class,
                 TopicLayout.FindTopicLayout.class,
                 LeaseMessages.class,
                 AwaitDeliverable.class,

@@ -40,6 +40,7 @@ public final class JobTable {
     private final Map<String, Integer> counts = new HashMap<>();
     private int count;
     private int partCount;
+    private int searchedSlice;
 
     /**
      * One topic's entries in one slice.
@@ -92,12 +93,18 @@ public final class JobTable {
 
     /** Drops expired outcomes. That needs no record, because {@link #outcome} ignores them anyway. */
     public void expire(long nowMs) {
+        // Some outcomes are kept longer than those behind them, so the slices take turns at being searched whole.
+        searchedSlice = (searchedSlice + 1) % SLICE_COUNT;
         for (Map<String, Part> slice : slices) {
             for (Part part : List.copyOf(slice.values())) {
                 int sizeBefore = part.size();
                 Iterator<JobDecided> oldest = part.outcomes.values().iterator();
-                while (oldest.hasNext() && oldest.next().untilMs() < nowMs) {
-                    oldest.remove();
+                while (oldest.hasNext()) {
+                    if (oldest.next().untilMs() < nowMs) {
+                        oldest.remove();
+                    } else if (slice != slices.get(searchedSlice)) {
+                        break;
+                    }
                 }
                 recount(slice, part, sizeBefore);
             }

@@ -18,7 +18,8 @@ import java.util.Objects;
  * Places a timed message in its slot. The message must be addressed to {@link Names#TIMER_TOPIC} and have the
  * properties set by {@link TimerRule#addDestination}.
  *
- * @param requestHash by which the key index finds the timer for a {@linkplain TimerCallRule retry}; 0 for none
+ * @param requestHash by which the key index finds the timer for a {@linkplain TimerCallRule retry}, or as a
+ *     {@link SendAttempt}; 0 for none
  */
 public record PlaceTimer(TimerKey key, long requestHash) implements AppendRule {
     private static final long[] NO_KEYS = {};

@@ -26,6 +26,9 @@ final class RememberedCall {
     /** A call adds at most a job, its outcome and its message id, besides the calls that it abandons. */
     private static final int ADDED_MAX = 3;
 
+    /** A storm of retries must not fill the table for an hour, so a topic keeps them that long only in a part of it. */
+    private static final int ENTRIES_PER_LONG_ONE = 4;
+
     /** Null if the call is never retried. */
     final @Nullable MessageId request;
     /** Null unless the call is a job's, in a topic with a deduplication window. */
@@ -33,6 +36,7 @@ final class RememberedCall {
 
     private final String topic;
     private final long keptMs;
+    private final long requestKeptMs;
     private final List<MessageId> abandoned = new ArrayList<>(0);
 
     RememberedCall(Topic topic, SendOptions options, String messageId) {
@@ -41,6 +45,7 @@ final class RememberedCall {
         this.request = hash(identity.request());
         this.message = hash(identity.message());
         this.keptMs = identity.keptMs();
+        this.requestKeptMs = options.requestKeptMs(options.call(messageId), identity);
         for (SendOptions.Call call : options.abandoned()) {
             MessageId id = hash(options.identity(call, topic.deduplicationMs()).request());
             if (id != null) {
@@ -60,13 +65,18 @@ final class RememberedCall {
 
     void remember(@Nullable MessageId id, JobOutcome outcome, Decision decision) {
         if (id != null) {
-            decision.append(new JobDecided(topic, id, outcome, decision.nowMs() + keptMs));
+            remember(id, outcome, id.equals(request) ? requestKeptMs : keptMs, decision);
         }
+    }
+
+    private void remember(MessageId id, JobOutcome outcome, long wantedMs, Decision decision) {
+        boolean hasRoom = decision.state().jobs().count(topic) < ENTRIES_MAX / ENTRIES_PER_LONG_ONE;
+        decision.append(new JobDecided(topic, id, outcome, decision.nowMs() + (hasRoom ? wantedMs : keptMs)));
     }
 
     /** Makes repeats of the calls that the sender has abandoned, in case they still arrive. */
     void endAbandoned(Decision decision) {
-        abandoned.forEach(id -> remember(id, JobOutcome.SKIPPED, decision));
+        abandoned.forEach(id -> remember(id, JobOutcome.SKIPPED, Math.max(keptMs, SendIdentity.LOST_KEPT_MS), decision));
     }
 
     /** @param grows whether the call itself needs more entries than it frees */

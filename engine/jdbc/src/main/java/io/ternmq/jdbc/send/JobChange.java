@@ -43,7 +43,7 @@ public record JobChange(
                 wantedMs,
                 route,
                 keyId(topic.id(), request.key()),
-                hash(topic, identity.request(), identity.keptMs()),
+                hash(topic, identity.request(), options.requestKeptMs(options.call(message.id()), identity)),
                 hash(topic, identity.message(), identity.keptMs()),
                 topic.abandonedIds(options));
     }

@@ -88,7 +88,7 @@ public record JdbcTopic(int id, String name, int writable, List<JdbcPartition> p
     public @Nullable SentId requestId(SendOptions options, SendOptions.Call call) {
         SendIdentity identity = options.identity(withIdColumn(call), deduplicationMs());
         String name = identity.request();
-        return name == null ? null : SentId.of(id, name, identity.keptMs());
+        return name == null ? null : SentId.of(id, name, options.requestKeptMs(call, identity));
     }
 
     public List<SentId> abandonedIds(SendOptions options) {

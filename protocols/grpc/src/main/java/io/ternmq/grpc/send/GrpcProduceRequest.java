@@ -70,6 +70,11 @@ final class GrpcProduceRequest implements ProduceRequest {
     }
 
     @Override
+    public boolean retriesUnmarked() {
+        return true;
+    }
+
+    @Override
     public ProduceRequest retain() {
         return new GrpcProduceRequest(topic, messages, contentBytes, nowMs);
     }

@@ -62,6 +62,11 @@ final class RemotingProduceRequest implements ProduceRequest {
     }
 
     @Override
+    public boolean retriesUnmarked() {
+        return options.equals(SendOptions.NONE);
+    }
+
+    @Override
     public String topic() {
         return send.topic();
     }

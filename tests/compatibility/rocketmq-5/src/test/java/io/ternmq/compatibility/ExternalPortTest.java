@@ -89,6 +89,25 @@ class ExternalPortTest {
     }
 
     @Test
+    void aRecallEndsTheCopyThatARetryHasLeftInAnotherShard() throws Exception {
+        String topic = topic();
+        var producer = mq.producer();
+        Waiting.soon().ignoreExceptions().until(() -> mq.queuesOf(topic).size() == 2);
+        List<MessageQueue> queues = List.copyOf(mq.queuesOf(topic));
+        Message timed = message(topic, "recalled");
+        timed.setDelayTimeSec(3);
+        SendResult unused = producer.send(timed, queues.get(0));
+        SendResult retried = producer.send(timed, queues.get(1));
+        Message last = message(topic, "last");
+        last.setDelayTimeSec(3);
+
+        assertThat(producer.recallMessage(topic, retried.getRecallHandle())).isEqualTo(retried.getMsgId());
+
+        unused = producer.send(last, queues.get(0));
+        assertThat(Collected.bodiesOf(mq.messagesOf(topic, 1))).containsExactly("last");
+    }
+
+    @Test
     void aDuplicateGetsTheOffsetIdOfTheOriginalInAnotherShard() throws Exception {
         var config = new TopicConfig(newTopic(), 1, 1, 6);
         config.setAttributes(Map.of("+deduplication.window", "10m"));
