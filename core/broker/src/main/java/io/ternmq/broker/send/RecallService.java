@@ -154,12 +154,12 @@ public final class RecallService {
                     .filter(timer -> !timer.equals(cancelled))
                     .distinct()
                     .iterator();
-            cancelEach(client, timers, true, callback);
+            cancelEach(client, last, timers, true, callback);
         }));
         client.submit(StateCommand.read(new LoopCallback<>(client, committed), decision -> true), callback);
     }
 
-    private void cancelEach(Client client, Iterator<TimerKey> timers, boolean areCancelled, Callback<Boolean> callback) {
+    private void cancelEach(Client client, SendAttempt last, Iterator<TimerKey> timers, boolean areCancelled, Callback<Boolean> callback) {
         if (!timers.hasNext()) {
             callback.onSuccess(areCancelled);
             return;
@@ -169,8 +169,8 @@ public final class RecallService {
         Callback<Integer> next = callback.after(count -> read(
                 client,
                 scratch -> count == 0 && new DeliveredTimers(shard.keys(), shard.reader()).contains(timer, scratch),
-                callback.after(isDelivered -> cancelEach(client, timers, areCancelled && !isDelivered, callback))));
-        client.submit(new RecallTimer(shard.reader(), shard.queues(), timer, new LoopCallback<>(client, next)), callback);
+                callback.after(isDelivered -> cancelEach(client, last, timers, areCancelled && !isDelivered, callback))));
+        client.submit(new RecallTimer(shard.reader(), shard.queues(), timer, last::hasContentOf, new LoopCallback<>(client, next)), callback);
     }
 
     private void findAttempts(Client client, TimerKey id, Callback<Boolean> failed, Consumer<List<SendAttempt>> next) {

@@ -2,6 +2,7 @@ package io.ternmq.shard.timer;
 
 import io.ternmq.log.LogReader;
 import io.ternmq.log.index.QueueIndex;
+import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.Outcome;
@@ -10,6 +11,7 @@ import io.ternmq.shard.record.FirstSendForgotten;
 import io.ternmq.shard.record.JobPlaced;
 import io.ternmq.shard.record.MessageId;
 import io.ternmq.shard.record.TimerCancelled;
+import java.util.function.Predicate;
 
 /**
  * Cancels all timers with a given key. Follows a timer that was rescheduled. The result is the number of cancelled
@@ -21,6 +23,7 @@ public final class RecallTimer extends OutcomeCommand<Integer> {
 
     private final LogReader reader;
     private final QueueIndex queues;
+    private final Predicate<MessageRecord> isWanted;
     private TimerKey key;
     private TimerSearch search;
     private boolean hasCancelled;
@@ -28,11 +31,18 @@ public final class RecallTimer extends OutcomeCommand<Integer> {
 
     /** @param outcome receives the count; 0 if the message was already delivered or never sent */
     public RecallTimer(LogReader reader, QueueIndex queues, TimerKey key, Outcome<Integer> outcome) {
+        this(reader, queues, key, timer -> true, outcome);
+    }
+
+    /** Cancels only the timers with the key that pass the test. */
+    public RecallTimer(
+            LogReader reader, QueueIndex queues, TimerKey key, Predicate<MessageRecord> isWanted, Outcome<Integer> outcome) {
         super(outcome);
+        this.isWanted = isWanted;
         this.reader = reader;
         this.queues = queues;
         this.key = key;
-        this.search = new TimerSearch(reader, queues, key);
+        this.search = new TimerSearch(reader, queues, key, isWanted);
     }
 
     @Override
@@ -62,7 +72,7 @@ public final class RecallTimer extends OutcomeCommand<Integer> {
         }
         isRepeated = moved.equals(key);
         key = moved;
-        search = new TimerSearch(reader, queues, key);
+        search = new TimerSearch(reader, queues, key, isWanted);
         return true;
     }
 

@@ -71,6 +71,10 @@ public record SendAttempt(String topic, String uniqueKey, long dueMs, long conte
         return found;
     }
 
+    public boolean hasContentOf(MessageRecord timer) {
+        return of(topic, timer).content == content;
+    }
+
     public TimerKey key() {
         return new TimerKey(topic, uniqueKey, dueMs);
     }

@@ -14,6 +14,7 @@ import io.ternmq.shard.state.TimerSlots;
 import io.ternmq.shard.state.Timers;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Finds the unfired timers with a given key, in the slots that cover its due time. A partial key hash in the index is
@@ -26,6 +27,7 @@ final class TimerSearch {
     private final LogReader reader;
     private final QueueIndex queues;
     private final TimerKey key;
+    private final Predicate<MessageRecord> isWanted;
     private final int keyTagHash;
     private final IndexEntries entries = new IndexEntries(COPIED_COUNT);
     private final MessageRecord record = new MessageRecord();
@@ -38,6 +40,11 @@ final class TimerSearch {
     private final List<JobPlaced> jobs = new ArrayList<>();
 
     TimerSearch(LogReader reader, QueueIndex queues, TimerKey key) {
+        this(reader, queues, key, timer -> true);
+    }
+
+    TimerSearch(LogReader reader, QueueIndex queues, TimerKey key, Predicate<MessageRecord> isWanted) {
+        this.isWanted = isWanted;
         this.reader = reader;
         this.queues = queues;
         this.key = key;
@@ -123,7 +130,7 @@ final class TimerSearch {
                 TagFilter.ALL,
                 (buffer, index, length, at) -> {
                     boolean matches =
-                            TimerKey.of(record.wrap(buffer, index, length)).equals(key);
+                            TimerKey.of(record.wrap(buffer, index, length)).equals(key) && isWanted.test(record);
                     if (matches && !decision.state().timers().isCancelled(slot, offset)) {
                         pending.add(new TimerCancelled(slot, offset, key.topic()));
                         JobPlaced job = decision.state().jobs().jobOf(record, slot, offset);
