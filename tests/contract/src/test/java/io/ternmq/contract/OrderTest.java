@@ -96,6 +96,7 @@ class OrderTest {
             for (int step = -10; step < 20; step++) {
                 for (int key = 0; key < KEYS; key++) {
                     Message message = Message.to("steps").body(Integer.toString(step));
+                    message = key % 2 == 0 ? message : message.keys(List.of("two", "keys"));
                     sends.add(mq.sendAsync(step < 0 ? message : message.orderingGroup("k" + key)));
                 }
             }

@@ -353,7 +353,8 @@ class OutboxIncidentsTest {
         List<String> expected = new ArrayList<>();
         try (TernMQ sender = openWithoutRelay(SERVER.queue())) {
             try (TernMQ released = DatabaseQueue.of(kind, prefix).open();
-                    Receiver relay = released.receiver("outbox", "outbox").open()) {
+                    Receiver relay =
+                            released.receiver("outbox", "outbox").unordered().open()) {
                 commit(sender, 200, i -> Message.to(topic).orderingGroup("42").body(Integer.toString(i)));
                 patiently().until(() -> Queries.number(url(), "SELECT count(*) FROM released_waiting") == 0);
                 List<Lease> received = new ArrayList<>();

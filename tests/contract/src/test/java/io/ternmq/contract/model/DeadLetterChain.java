@@ -242,8 +242,10 @@ final class DeadLetterChain extends Part {
         Target.Instance fresh = run.hasServer() ? run.open(User.OPERATOR) : null;
         TernMQ mq = fresh == null ? run.operator() : fresh.mq;
         List<Lease> leases = new ArrayList<>();
-        try (Receiver receiver =
-                mq.receiver(group.name, group.topic).filter(group.filter).open()) {
+        try (Receiver receiver = mq.receiver(group.name, group.topic)
+                .filter(group.filter)
+                .unordered()
+                .open()) {
             eventually(() -> {
                 leases.addAll(receiver.receive(32, Duration.ofMinutes(10), BRIEFLY));
                 assertThat(leases.size())

@@ -129,7 +129,8 @@ class HttpCommandsTest {
         tern.succeed("sub orders --group billing --from earliest --tag paid --count 1 --wait 30 --json");
         assertThat(tern.json().text("id", "")).isEqualTo(id);
         assertThat(tern.json().text("tag", "")).isEqualTo("paid");
-        tern.fail("sub orders --group newcomer --count 1 --wait 100ms");
+        tern.succeed("sub orders --group late --count 1 --wait 30");
+        tern.fail("sub orders --group newcomer --from latest --count 1 --wait 100ms");
         tern.succeed("pub orders --body third");
         tern.succeed("sub orders --group newcomer --count 1 --wait 30 --json");
         assertThat(tern.bodies()).containsExactly("third");

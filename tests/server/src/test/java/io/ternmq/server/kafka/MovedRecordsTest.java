@@ -244,7 +244,7 @@ class MovedRecordsTest {
                 : copy(SERVERS.get(1).url(), queue(engine, topic), topic);
         String redriven = topic + "r";
         try (TernMQ mq = PatientClient.open(address);
-                Receiver receiver = mq.receiver(topic, topic).open()) {
+                Receiver receiver = mq.receiver(topic, topic).unordered().open()) {
             mq.admin().putTopic(redriven, 1);
             DeadLetterQueue dead = mq.admin().deadLetters(topic);
             receive(receiver, sent.size()).forEach(lease -> lease.nack(Duration.ofMillis(1)));
@@ -296,7 +296,7 @@ class MovedRecordsTest {
         String to = create(server, "from-java", 1);
         List<Fields> sent = send(server, records.next(from, 32));
         try (TernMQ mq = PatientClient.open(server.url());
-                Receiver receiver = mq.receiver("forwarder", from).open()) {
+                Receiver receiver = mq.receiver("forwarder", from).unordered().open()) {
             for (Lease lease : receive(receiver, sent.size())) {
                 ReceivedMessage received = lease.message();
                 Message message = Message.to(to).body(received.body()).headers(received.headers());

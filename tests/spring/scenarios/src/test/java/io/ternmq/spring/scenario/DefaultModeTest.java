@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.ternmq.BusyException;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Reader;
 import io.ternmq.StartAt;
@@ -19,6 +20,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -179,6 +183,28 @@ class DefaultModeTest {
         }
         try (var context = start(Application.class, database, address)) {
             assertArrive(context, "without a transaction", "placed", "event");
+        }
+    }
+
+    @Test
+    void firstSendsThatHoldTheWholePoolMakeRoomForTheOutbox() {
+        String database = DatabaseServer.shared(DatabaseKind.POSTGRESQL).createDatabase("default_mode_full");
+        try (var context = start(Application.class, database, MEMORY)) {
+            var allBegun = new CountDownLatch(3);
+            List<CompletableFuture<Void>> senders = IntStream.range(0, 3)
+                    .mapToObj(i -> CompletableFuture.runAsync(
+                            () -> await().atMost(Duration.ofMinutes(1))
+                                    .ignoreException(BusyException.class)
+                                    .untilAsserted(() -> transactions(context).executeWithoutResult(status -> {
+                                        allBegun.countDown();
+                                        await().atMost(Duration.ofMinutes(1)).until(() -> allBegun.getCount() == 0);
+                                        context.getBean(TernTemplate.class).send("orders", "order " + i);
+                                    })),
+                            task -> new Thread(task).start()))
+                    .toList();
+            senders.forEach(CompletableFuture::join);
+
+            assertArrive(context, "order 0", "order 1", "order 2");
         }
     }
 
