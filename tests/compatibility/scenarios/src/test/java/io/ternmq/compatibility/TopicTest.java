@@ -117,6 +117,25 @@ class TopicTest {
     }
 
     @Test
+    void aRunningConsumerGetsAllMessagesOfARecreatedTopic() throws Exception {
+        Assumptions.assumeFalse(SharedBroker.isOutside(), "Apache RocketMQ lets the consumer skip them");
+        String topic = mq.topic(1);
+        var producer = mq.producer();
+        send(producer, topic, "old", 2);
+        var consumer = mq.pullConsumer(RocketMqClients.newGroup());
+        var queue = mq.onlyQueueOf(topic);
+        long position = consumer.pull(queue, "*", 0, 32).getNextBeginOffset();
+        mq.admin().deleteTopicInBroker(Set.of(mq.brokerAddress()), topic);
+        mq.putTopic(topic, 1, READ_WRITE);
+        send(producer, topic, "new", 3);
+
+        long corrected = consumer.pull(queue, "*", position, 32).getNextBeginOffset();
+
+        assertThat(Collected.bodiesOf(consumer.pull(queue, "*", corrected, 32).getMsgFoundList()))
+                .containsExactly("new0", "new1", "new2");
+    }
+
+    @Test
     void everyTopicIsListed() throws Exception {
         String topic = mq.topic(1);
         String otherTopic = mq.topic(2);
