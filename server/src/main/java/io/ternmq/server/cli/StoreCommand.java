@@ -54,10 +54,7 @@ final class StoreCommand {
                 "  off       RocketMQ (remoting and gRPC), Kafka and MQTT, since the queue is in a database",
                 "  access    " + ServerBanner.accessText(config, server.requiresLogin()),
                 "  store     " + config.rawValue(ServerSetting.STORE_URL).text(),
-                "  retention "
-                        + (retention == null
-                                ? "as stored with the queue"
-                                : retention));
+                "  retention " + (retention == null ? "as stored with the queue" : retention));
     }
 
     private static String json(StoreServer server, ServerConfig config) {
