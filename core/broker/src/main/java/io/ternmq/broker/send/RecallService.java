@@ -123,18 +123,25 @@ public final class RecallService {
                         callback.onRejected(delivered(key));
                     }
                 },
-                failure -> callback.onUnknown("a copy of the message may still wait; recall again: " + failure.detail()));
-        findAttempts(client, key, done, attempts -> attempts.stream()
-                .filter(attempt -> attempt.dueMs() == key.dueMs())
-                .max(Comparator.comparingLong(SendAttempt::bornMs))
-                .ifPresentOrElse(
-                        last -> cancelAttempts(
-                                client,
-                                last,
-                                key,
-                                done.after(here -> others.cancelAttempts(
-                                        client, last, done.after(elsewhere -> done.onSuccess(here && elsewhere))))),
-                        () -> done.onSuccess(true)));
+                failure ->
+                        callback.onUnknown("a copy of the message may still wait; recall again: " + failure.detail()));
+        findAttempts(
+                client,
+                key,
+                done,
+                attempts -> attempts.stream()
+                        .filter(attempt -> attempt.dueMs() == key.dueMs())
+                        .max(Comparator.comparingLong(SendAttempt::bornMs))
+                        .ifPresentOrElse(
+                                last -> cancelAttempts(
+                                        client,
+                                        last,
+                                        key,
+                                        done.after(here -> others.cancelAttempts(
+                                                client,
+                                                last,
+                                                done.after(elsewhere -> done.onSuccess(here && elsewhere))))),
+                                () -> done.onSuccess(true)));
     }
 
     /** Cancels this shard's earlier attempts of another shard's send. The result is false if one was delivered. */
@@ -159,7 +166,12 @@ public final class RecallService {
         client.submit(StateCommand.read(new LoopCallback<>(client, committed), decision -> true), callback);
     }
 
-    private void cancelEach(Client client, SendAttempt last, Iterator<TimerKey> timers, boolean areCancelled, Callback<Boolean> callback) {
+    private void cancelEach(
+            Client client,
+            SendAttempt last,
+            Iterator<TimerKey> timers,
+            boolean areCancelled,
+            Callback<Boolean> callback) {
         if (!timers.hasNext()) {
             callback.onSuccess(areCancelled);
             return;
@@ -169,8 +181,12 @@ public final class RecallService {
         Callback<Integer> next = callback.after(count -> read(
                 client,
                 scratch -> count == 0 && new DeliveredTimers(shard.keys(), shard.reader()).contains(timer, scratch),
-                callback.after(isDelivered -> cancelEach(client, last, timers, areCancelled && !isDelivered, callback))));
-        client.submit(new RecallTimer(shard.reader(), shard.queues(), timer, last::hasContentOf, new LoopCallback<>(client, next)), callback);
+                callback.after(
+                        isDelivered -> cancelEach(client, last, timers, areCancelled && !isDelivered, callback))));
+        client.submit(
+                new RecallTimer(
+                        shard.reader(), shard.queues(), timer, last::hasContentOf, new LoopCallback<>(client, next)),
+                callback);
     }
 
     private void findAttempts(Client client, TimerKey id, Callback<Boolean> failed, Consumer<List<SendAttempt>> next) {

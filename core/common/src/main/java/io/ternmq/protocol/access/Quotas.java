@@ -144,7 +144,9 @@ public final class Quotas {
             if (own == null && defaults == null) {
                 return null;
             }
-            quota = active.computeIfAbsent(name, absent -> new UserQuota(key, clock, limits, elsewhere.getOrDefault(name, UsageElsewhere.NONE)));
+            quota = active.computeIfAbsent(
+                    name,
+                    absent -> new UserQuota(key, clock, limits, elsewhere.getOrDefault(name, UsageElsewhere.NONE)));
         }
         quota.update(own, defaults, user.role() == Role.ADMIN ? Role.ADMIN : Role.APPLICATION);
         return quota;
@@ -157,7 +159,10 @@ public final class Quotas {
      * @param deliveredBytes of a message that counts as part of its topic from now on
      */
     public void onWaiting(Payer payer, long addedBytes, long deliveredBytes) {
-        active.computeIfAbsent(payer.holder(), name -> new UserQuota(ROWS.key(name), clock, limits, elsewhere.getOrDefault(name, UsageElsewhere.NONE)))
+        active.computeIfAbsent(
+                        payer.holder(),
+                        name -> new UserQuota(
+                                ROWS.key(name), clock, limits, elsewhere.getOrDefault(name, UsageElsewhere.NONE)))
                 .onWaiting(payer.topic(), addedBytes, deliveredBytes);
     }
 

@@ -154,9 +154,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         followHeader(newFairKeys);
         // Parked ordering keys need their chains. The first call finds those that a restart has restored.
         boolean isFirst = readAhead == null && !parked.isEmpty();
-        boolean needsChains = wanted == Ordering.NONE
-                && (isOrdered() || isFirst)
-                && parked.hasChainKeys();
+        boolean needsChains = wanted == Ordering.NONE && (isOrdered() || isFirst) && parked.hasChainKeys();
         Ordering newOrdering = needsChains ? Ordering.stronger(ordering, Ordering.KEYS) : wanted;
         boolean isChanged = newOrdering != ordering || newFairKeys != fairKeys || !header.equals(parked.header());
         ordering = newOrdering;
@@ -279,7 +277,9 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
     }
 
     private boolean isChainLong(DeliveryKeys keys) {
-        int count = isOrdered() && (isFair() || !parked.isEmpty()) ? chain(keys.chainKey()).size() : 0;
+        int count = isOrdered() && (isFair() || !parked.isEmpty())
+                ? chain(keys.chainKey()).size()
+                : 0;
         return count > 0 && count >= chainMax();
     }
 
@@ -349,7 +349,8 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         message.fairKey = fairKeys == null ? null : fairKeys.onAdded(keys.fairKey());
         message.backlog =
                 readAhead == null || !readsHeaders() ? null : readAhead.onAdded(keys.backlogKey(), message.fairKey);
-        boolean isAppended = message.offset() == appendedOffset && (earlier == null || appendedOffset >= earlier.endOffset());
+        boolean isAppended =
+                message.offset() == appendedOffset && (earlier == null || appendedOffset >= earlier.endOffset());
         if (readAhead != null && message.backlog != null && isAppended) {
             readAhead.onAppended(message.backlog, message);
         }

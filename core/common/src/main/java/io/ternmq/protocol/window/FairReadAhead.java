@@ -303,7 +303,8 @@ final class FairReadAhead {
     /** Returns whether the key's limits, rather than its ordering keys, hold its next message back. */
     boolean isThrottled(long backlogKey) {
         Backlog backlog = backlogs.get(backlogKey);
-        int usableCount = backlog == null || backlog.fairKey == null ? Integer.MAX_VALUE : backlog.fairKey.usableCount();
+        int usableCount =
+                backlog == null || backlog.fairKey == null ? Integer.MAX_VALUE : backlog.fairKey.usableCount();
         return backlog != null && (usableCount == 0 || (backlog.readyCount > 0 && backlog.waitingCount >= usableCount));
     }
 

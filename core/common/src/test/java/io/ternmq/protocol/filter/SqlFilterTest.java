@@ -112,7 +112,9 @@ class SqlFilterTest {
         expected.put("a NOT IN (" + written.apply(b) + ", " + written.apply(c) + ")", a != b && a != c);
 
         expected.forEach((expression, holds) -> {
-            assertThat(matches(expression, properties)).as("%s for %s", expression, properties).isEqualTo(holds);
+            assertThat(matches(expression, properties))
+                    .as("%s for %s", expression, properties)
+                    .isEqualTo(holds);
             assertThat(matches("NOT (" + expression + ")", properties)).isNotEqualTo(holds);
         });
     }

@@ -217,7 +217,9 @@ final class TransactionStore {
     /** Returns the stored states of the ids with an open transaction, or of all ids. They are decoded off the shard thread. */
     CompletableFuture<Map<String, TransactionalId>> read(boolean isOpenOnly) {
         return read(decision -> isOpenOnly
-                ? openIds(decision).all().stream().map(TransactionalId.STORED::key).toList()
+                ? openIds(decision).all().stream()
+                        .map(TransactionalId.STORED::key)
+                        .toList()
                 : decision.state().table().keys(TransactionalId.STORED));
     }
 

@@ -40,7 +40,10 @@ final class BrokerServices {
         this.duplicates = new ShardDuplicates(shard);
         this.produce = new ProduceService(broker, shard.identity().produceOptions(), duplicates);
         this.creations = new TopicCreations(shard, produce);
-        this.recalls = new RecallService(broker, shard.identity().brokerName(), (client, last, done) -> CancelAttempts.inOtherShards(shard, client, last, done));
+        this.recalls = new RecallService(
+                broker,
+                shard.identity().brokerName(),
+                (client, last, done) -> CancelAttempts.inOtherShards(shard, client, last, done));
         this.sendBacks = new SendBackService(broker);
         this.rules = new ConsumerRules(broker, shard.identity().creation());
         this.consume = new ConsumeService(broker, rules);

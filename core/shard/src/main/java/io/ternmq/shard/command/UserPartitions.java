@@ -38,7 +38,10 @@ public final class UserPartitions {
      */
     public static <T> Command charge(StateCommand<T> command, String topic, Principal user, @Nullable UserQuota quota) {
         boolean isLimited = quota != null && quota.partitionsMax() != UserQuota.UNLIMITED;
-        if (user.name().isEmpty() || !Names.isShardedTopic(topic) || Names.isInternalTopic(topic) || (user.role() == Role.ADMIN && !isLimited)) {
+        if (user.name().isEmpty()
+                || !Names.isShardedTopic(topic)
+                || Names.isInternalTopic(topic)
+                || (user.role() == Role.ADMIN && !isLimited)) {
             return command;
         }
         return command.surroundedBy(decision -> {

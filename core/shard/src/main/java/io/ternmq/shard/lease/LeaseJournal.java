@@ -164,7 +164,8 @@ final class LeaseJournal {
             entryCount += 1
                     + queue.parked().header().length()
                     + (long) ParkedLeaseState.ENTRIES_PER_KEY * queue.window().storedKeyCount();
-            closedCount += (long) openCount + ParkedLeaseState.entryCount(recordedKeys, recordedHeader) + evicted.size();
+            closedCount +=
+                    (long) openCount + ParkedLeaseState.entryCount(recordedKeys, recordedHeader) + evicted.size();
         }
         return Decision.RECORDS_BYTES + InFlightMessage.BYTES * entryCount + Long.BYTES * closedCount;
     }

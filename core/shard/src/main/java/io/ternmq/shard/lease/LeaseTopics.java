@@ -95,7 +95,8 @@ final class LeaseTopics {
     }
 
     long heapBytes() {
-        return (long) QUEUE_BYTES * queueCount + (long) InFlightLimit.MESSAGE_BYTES * inFlight.count()
+        return (long) QUEUE_BYTES * queueCount
+                + (long) InFlightLimit.MESSAGE_BYTES * inFlight.count()
                 + (long) InFlightLimit.PARKED_KEY_BYTES * inFlight.keyCount();
     }
 

@@ -46,7 +46,8 @@ final class QueueLeases implements LeasedQueue {
     private final int queueId;
     private final int queueNo;
     private final InFlightLeases open = new InFlightLeases();
-    private final DeliveryWindow<MessageLease> window = new DeliveryWindow<>(this::freeCount, this::nextOffset, this::keysMax);
+    private final DeliveryWindow<MessageLease> window =
+            new DeliveryWindow<>(this::freeCount, this::nextOffset, this::keysMax);
     private final ParkedKeys parked = window.parked();
     private final AudienceRules audiences;
     private final QueueSelection selection;

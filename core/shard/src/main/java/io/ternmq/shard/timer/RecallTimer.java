@@ -36,7 +36,11 @@ public final class RecallTimer extends OutcomeCommand<Integer> {
 
     /** Cancels only the timers with the key that pass the test. */
     public RecallTimer(
-            LogReader reader, QueueIndex queues, TimerKey key, Predicate<MessageRecord> isWanted, Outcome<Integer> outcome) {
+            LogReader reader,
+            QueueIndex queues,
+            TimerKey key,
+            Predicate<MessageRecord> isWanted,
+            Outcome<Integer> outcome) {
         super(outcome);
         this.isWanted = isWanted;
         this.reader = reader;

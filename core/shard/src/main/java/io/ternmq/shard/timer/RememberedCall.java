@@ -76,7 +76,8 @@ final class RememberedCall {
 
     /** Makes repeats of the calls that the sender has abandoned, in case they still arrive. */
     void endAbandoned(Decision decision) {
-        abandoned.forEach(id -> remember(id, JobOutcome.SKIPPED, Math.max(keptMs, SendIdentity.LOST_KEPT_MS), decision));
+        abandoned.forEach(
+                id -> remember(id, JobOutcome.SKIPPED, Math.max(keptMs, SendIdentity.LOST_KEPT_MS), decision));
     }
 
     /** @param grows whether the call itself needs more entries than it frees */

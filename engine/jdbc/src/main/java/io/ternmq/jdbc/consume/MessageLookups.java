@@ -72,7 +72,9 @@ final class MessageLookups {
         PartitionCursor cursor = partition.cursor;
         long from = running.contains(cursor)
                 ? ParkedKeys.NONE
-                : cursor.refillOffset(!cursor.hasParked() || partition.hasMemory(), context.time().nowMs());
+                : cursor.refillOffset(
+                        !cursor.hasParked() || partition.hasMemory(),
+                        context.time().nowMs());
         if (from == ParkedKeys.NONE) {
             return;
         }

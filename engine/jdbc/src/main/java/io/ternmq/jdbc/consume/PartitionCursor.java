@@ -59,7 +59,8 @@ final class PartitionCursor {
     private final int part;
     private final long epoch;
     private final TreeMap<Long, UnackedMessage> unacked = new TreeMap<>();
-    private final DeliveryWindow<UnackedMessage> window = new DeliveryWindow<>(this::freeCount, this::next, () -> ParkedKeys.KEYS_MAX);
+    private final DeliveryWindow<UnackedMessage> window =
+            new DeliveryWindow<>(this::freeCount, this::next, () -> ParkedKeys.KEYS_MAX);
     private final ParkedKeys parked = window.parked();
     private final DeliveryPace pace = new DeliveryPace();
     private final Deque<MessageRow> prefetched = new ArrayDeque<>();
