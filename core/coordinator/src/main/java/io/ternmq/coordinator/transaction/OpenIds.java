@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The transactional ids that have an open transaction, counted by {@linkplain TransactionalId#owner owner}. Thread-safe. */
+/** The transactional ids that have an open transaction, counted by their owners. Thread-safe. */
 final class OpenIds {
     private final int countMax;
     private final Map<String, String> ownerById = new HashMap<>();
