@@ -204,7 +204,8 @@ public final class JdbcEngine implements Engine {
                 retentionStatus,
                 databaseClock,
                 clock);
-        this.offsetReads = new OffsetReads(settings.role() != JdbcSettings.Role.APPLICATION, reading, log, tail, topics, this::schedule);
+        this.offsetReads = new OffsetReads(
+                settings.role() != JdbcSettings.Role.APPLICATION, reading, log, tail, topics, this::schedule);
         this.requests = new JdbcRequestReply(topics, reading, log, tail, appender, this::schedule, process.hashCode());
         this.consumers = new JdbcConsumers(
                 new JdbcConsumers.Dependencies(
@@ -226,7 +227,14 @@ public final class JdbcEngine implements Engine {
         this.problems = new ProblemList(clock::millis, new ProblemLog());
         problems.watch(() -> LimitRules.check(List.of(limits)));
         this.health = new DatabaseHealth(
-                appending, checkpointing, dialect, topics, failures, database.setup(), List.of(consumers::problems, retentionStatus::problems), problems);
+                appending,
+                checkpointing,
+                dialect,
+                topics,
+                failures,
+                database.setup(),
+                List.of(consumers::problems, retentionStatus::problems),
+                problems);
         problems.watch(database.setup()::problems);
         every(INSPECTION_EVERY, () -> {
             var unused = checkpointing.run(
