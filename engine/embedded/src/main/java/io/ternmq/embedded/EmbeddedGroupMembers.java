@@ -39,7 +39,8 @@ final class EmbeddedGroupMembers {
             members.put(member, onMembershipChange);
             Set<String> topics = member.options().topics().keySet();
             boolean isByOffset = member.options().mode() != MemberOptions.Mode.LEASED;
-            listed.seen(new Pollers.Poller(group, member.name(), "this process", "java", topics, isByOffset), LISTED_MS);
+            listed.seen(
+                    new Pollers.Poller(group, member.name(), "this process", "java", topics, isByOffset), LISTED_MS);
         }
         others.forEach(Runnable::run);
     }

@@ -31,7 +31,10 @@ public final class DatabaseTools implements AutoCloseable {
      */
     public static DatabaseTools open(String url, Map<String, String> settings) {
         return new DatabaseTools(JdbcProvider.engine(
-                Address.parse(url), OpenOptions.NONE, JdbcSettings.of(settings).as(JdbcSettings.Role.TOOL), database -> {}));
+                Address.parse(url),
+                OpenOptions.NONE,
+                JdbcSettings.of(settings).as(JdbcSettings.Role.TOOL),
+                database -> {}));
     }
 
     /**
@@ -49,7 +52,8 @@ public final class DatabaseTools implements AutoCloseable {
 
     /** Like {@link #open}, for the tables of an outbox. It leaves their due messages to the outbox's relay. */
     public static DatabaseTools openOutbox(String url, Map<String, String> settings) {
-        JdbcSettings parsed = JdbcSettings.of(settings).as(JdbcSettings.Role.TOOL).withoutMoving();
+        JdbcSettings parsed =
+                JdbcSettings.of(settings).as(JdbcSettings.Role.TOOL).withoutMoving();
         return new DatabaseTools(JdbcProvider.engine(Address.parse(url), OpenOptions.NONE, parsed, database -> {}));
     }
 

@@ -112,7 +112,9 @@ final class JdbcRetention {
         for (boolean surveys = hasLease; surveys; ) {
             PinnedTopics.Survey survey = background.call("counting overdue messages", pinned::survey);
             pendingTopics.addAll(survey.due());
-            surveys = !survey.isComplete() && !background.isClosed() && nanoTime.getAsLong() - beganNanos < TURN_NANOS / 2;
+            surveys = !survey.isComplete()
+                    && !background.isClosed()
+                    && nanoTime.getAsLong() - beganNanos < TURN_NANOS / 2;
         }
         while (!pendingTopics.isEmpty() && !background.isClosed() && nanoTime.getAsLong() - beganNanos < TURN_NANOS) {
             int topic = pendingTopics.iterator().next();
@@ -213,7 +215,8 @@ final class JdbcRetention {
                         + " WHERE c.grp = tern_once.grp AND c.part = tern_once.part AND c.done > tern_once.pos)");
         ResolvedMarks.deleteUnused(connection, dialect, 2 * retentionMs);
         // the markers of delayed messages that were rescheduled or relayed have a negative group id
-        dialect.deleteUnlocked(connection, "tern_once", Dialect.ONCE_KEY, "grp < 0 AND since < $now - " + 2 * retentionMs);
+        dialect.deleteUnlocked(
+                connection, "tern_once", Dialect.ONCE_KEY, "grp < 0 AND since < $now - " + 2 * retentionMs);
         dialect.update(
                 connection,
                 "DELETE FROM tern_answered WHERE EXISTS (SELECT 1 FROM tern_claim c"

@@ -49,8 +49,15 @@ record JdbcSettings(
         TOOL
     }
 
-    private static final Set<String> NAMES = new TreeSet<>(
-            Set.of("prefix", "schema", "partitions", "retention.time", "retention.overdue-size", "retention.method", "poll", "beat"));
+    private static final Set<String> NAMES = new TreeSet<>(Set.of(
+            "prefix",
+            "schema",
+            "partitions",
+            "retention.time",
+            "retention.overdue-size",
+            "retention.method",
+            "poll",
+            "beat"));
     private static final int PARTITIONS_MAX = 1_024;
     private static final long OVERDUE_BYTES_MIN = 1_024;
 
@@ -61,7 +68,8 @@ record JdbcSettings(
                 throw new IllegalArgumentException("setting: '" + name + "' (expected: one of " + NAMES + ")");
             }
         }
-        Duration retention = time(settings, StoredRetention.TIME, "168h", Duration.ofMinutes(1), Duration.ofDays(3_653));
+        Duration retention =
+                time(settings, StoredRetention.TIME, "168h", Duration.ofMinutes(1), Duration.ofDays(3_653));
         Map<String, Long> explicit = new HashMap<>();
         if (settings.containsKey(StoredRetention.TIME)) {
             explicit.put(StoredRetention.TIME, retention.toMillis());
@@ -88,12 +96,30 @@ record JdbcSettings(
 
     JdbcSettings as(Role newRole) {
         return new JdbcSettings(
-                prefix, createsSchema, partitions, retention, explicitRetention, truncate, poll, heartbeat, newRole, moves);
+                prefix,
+                createsSchema,
+                partitions,
+                retention,
+                explicitRetention,
+                truncate,
+                poll,
+                heartbeat,
+                newRole,
+                moves);
     }
 
     JdbcSettings withoutMoving() {
         return new JdbcSettings(
-                prefix, createsSchema, partitions, retention, explicitRetention, truncate, poll, heartbeat, role, false);
+                prefix,
+                createsSchema,
+                partitions,
+                retention,
+                explicitRetention,
+                truncate,
+                poll,
+                heartbeat,
+                role,
+                false);
     }
 
     /**

@@ -154,7 +154,8 @@ class DatabaseDeduplicationTest {
             connection.setAutoCommit(false);
             mq.joining(connection).send(message("joined"));
             connection.setAutoCommit(true);
-            new JdbcRetention(new StoredRetention(dialect, Duration.ofDays(7)), false, System::nanoTime).enforce(connection);
+            new JdbcRetention(new StoredRetention(dialect, Duration.ofDays(7)), false, System::nanoTime)
+                    .enforce(connection);
         }
 
         awaitExactly("plain", "plain", "joined", "joined", "forgotten");

@@ -80,8 +80,9 @@ class ForgottenGroupTest {
                 "INSERT INTO " + Dialect.logTable(0) + " (part, pos, id, sent_at, stored_at, props, body)"
                         + " SELECT id, 0, 'id', $now, $now, '{}', ? FROM tern_part",
                 new byte[100]);
-        rig.update("INSERT INTO tern_claim (grp, part, epoch, done, mark, open, noted) SELECT g.id, p.id, 0, 0, 0, '', 0"
-                + " FROM tern_grp g CROSS JOIN tern_topic t JOIN tern_part p ON p.topic = t.id WHERE t.name LIKE 'held%'");
+        rig.update(
+                "INSERT INTO tern_claim (grp, part, epoch, done, mark, open, noted) SELECT g.id, p.id, 0, 0, 0, '', 0"
+                        + " FROM tern_grp g CROSS JOIN tern_topic t JOIN tern_part p ON p.topic = t.id WHERE t.name LIKE 'held%'");
         if (!rig.dialect.isMySql()) {
             rig.update("ANALYZE tern_topic, tern_part, tern_grp, tern_claim, " + Dialect.logTable(0));
         }

@@ -39,7 +39,8 @@ class JdbcRetentionTest {
     void oldMessagesGoAndNoneIsMissedWhileTablesAreUsedInTurn(DatabaseKind kind, boolean truncates) {
         String url = DatabaseServer.shared(kind).url();
         Dialect dialect = kind.isPostgres() ? new PostgresDialect("kept_", 2) : MySqlDialect.of("kept_", 2);
-        JdbcRetention jdbcRetention = new JdbcRetention(new StoredRetention(dialect, KEPT), truncates, System::nanoTime);
+        JdbcRetention jdbcRetention =
+                new JdbcRetention(new StoredRetention(dialect, KEPT), truncates, System::nanoTime);
         List<String> handled = new CopyOnWriteArrayList<>();
         List<String> sent = new ArrayList<>();
         try (TernMQ mq = TernMQ.at(url).set("prefix", "kept_").open();

@@ -145,8 +145,7 @@ class HoldContractTest {
         send(topic, 1);
         send(former, 1);
         position(group, former, Instant.EPOCH);
-        Subscription consumer =
-                mq.consumer(group).on(topic, message -> {}).start();
+        Subscription consumer = mq.consumer(group).on(topic, message -> {}).start();
         try (consumer) {
             eventually(() -> assertThat(admin.lag(group, topic).messages()).isZero());
 

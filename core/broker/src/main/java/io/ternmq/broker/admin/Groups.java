@@ -255,8 +255,8 @@ public final class Groups implements GroupAdmin {
     public long removeTopic(String name, String topic) {
         TopicRemoval.requireUnsubscribed(this, name, topic);
         return shard.<OptionalLong>changeGroup(name, outcome -> StateCommands.removeTopic(name, topic, outcome))
-                .orElseThrow(() ->
-                        exists(name) ? TopicRemoval.notConsumed(name, topic) : AdminErrors.unknownGroup(name));
+                .orElseThrow(
+                        () -> exists(name) ? TopicRemoval.notConsumed(name, topic) : AdminErrors.unknownGroup(name));
     }
 
     @Override

@@ -234,9 +234,7 @@ record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
     private void release(String group, @Nullable String topic) {
         context.await(context.parts()
                 .session()
-                .run(
-                        "ending a hold",
-                        connection -> context.parts().retention().release(connection, group, topic)));
+                .run("ending a hold", connection -> context.parts().retention().release(connection, group, topic)));
     }
 
     @Override

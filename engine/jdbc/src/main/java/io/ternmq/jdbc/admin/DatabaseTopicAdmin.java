@@ -264,7 +264,8 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
     }
 
     void retainAudit(TopicRetention retention) {
-        boolean isLonger = retention.timeMs() > context.sql().call(context.parts().expiry()::defaultMs);
+        boolean isLonger =
+                retention.timeMs() > context.sql().call(context.parts().expiry()::defaultMs);
         write(
                 AuditAdmin.TOPIC,
                 settings(AuditAdmin.TOPIC).writeQueues(),

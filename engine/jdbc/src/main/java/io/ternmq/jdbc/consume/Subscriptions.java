@@ -50,13 +50,16 @@ public record Subscriptions(Dialect dialect) {
     /** Returns false if the topic does not exist. */
     private boolean start(Connection connection, int group, String topic) throws SQLException {
         record Row(JdbcPartition part, boolean hasOffset) {}
-        String select = "SELECT " + JdbcPartition.COLUMNS + ", c.grp FROM tern_topic t JOIN tern_part p ON p.topic = t.id"
-                + " LEFT JOIN tern_claim c ON c.grp = ? AND c.part = p.id WHERE t.name = ?";
+        String select =
+                "SELECT " + JdbcPartition.COLUMNS + ", c.grp FROM tern_topic t JOIN tern_part p ON p.topic = t.id"
+                        + " LEFT JOIN tern_claim c ON c.grp = ? AND c.part = p.id WHERE t.name = ?";
         List<Row> rows = dialect.query(
                 connection, select, row -> new Row(JdbcPartition.read(row), row.getObject(7) != null), group, topic);
         if (rows.stream().noneMatch(Row::hasOffset)) {
             for (Row row : rows) {
-                new ClaimRows(dialect).startAtFirst(connection, group, row.part().id(), row.part().begin());
+                new ClaimRows(dialect)
+                        .startAtFirst(
+                                connection, group, row.part().id(), row.part().begin());
             }
         }
         return !rows.isEmpty();

@@ -30,7 +30,8 @@ record OverdueRows(Dialect dialect) {
      * @param group empty if no group holds the messages
      * @param oldestMs when the oldest was stored
      */
-    record Line(int topicId, String topic, String group, long messages, long bytes, long oldestMs, boolean blocksSends) {
+    record Line(
+            int topicId, String topic, String group, long messages, long bytes, long oldestMs, boolean blocksSends) {
         OverdueBacklog at(long nowMs) {
             return new OverdueBacklog(
                     group.isEmpty() ? null : group, topic, messages, bytes, Math.max(0, nowMs - oldestMs), blocksSends);
@@ -97,7 +98,8 @@ record OverdueRows(Dialect dialect) {
                         connection,
                         StoredRetention.SPACE,
                         NAME,
-                        old -> text(parse(old).stream().filter(condition.negate()).toList()));
+                        old -> text(
+                                parse(old).stream().filter(condition.negate()).toList()));
     }
 
     private static List<Line> parse(Optional<String> text) {

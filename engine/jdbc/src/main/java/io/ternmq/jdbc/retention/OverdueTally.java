@@ -42,7 +42,8 @@ record OverdueTally(long first, long end, long bytes, long oldestMs, long cutoff
     }
 
     /** Adds the messages that were stored before a time. If time runs out, the result keeps the old cutoff. */
-    OverdueTally countTo(Connection connection, Dialect dialect, JdbcPartition part, long timeMs, BooleanSupplier hasTime)
+    OverdueTally countTo(
+            Connection connection, Dialect dialect, JdbcPartition part, long timeMs, BooleanSupplier hasTime)
             throws SQLException {
         record Chunk(long end, long bytes, long oldestMs) {}
         long counted = end;
@@ -89,7 +90,9 @@ record OverdueTally(long first, long end, long bytes, long oldestMs, long cutoff
     static Map<Integer, OverdueTally> parse(String text) {
         Map<Integer, OverdueTally> tallies = new HashMap<>();
         text.lines()
-                .map(line -> Stream.of(line.split(" ", -1)).mapToLong(Long::parseLong).toArray())
+                .map(line -> Stream.of(line.split(" ", -1))
+                        .mapToLong(Long::parseLong)
+                        .toArray())
                 .forEach(fields -> tallies.put(
                         (int) fields[0], new OverdueTally(fields[1], fields[2], fields[3], fields[4], fields[5])));
         return tallies;

@@ -104,7 +104,8 @@ final class PartitionSpans {
             condition.append(" AND NOT EXISTS (SELECT 1 FROM " + Dialect.logTable(newest + later) + " WHERE part = "
                     + row.part().id() + ")");
         }
-        boolean unused = replace(connection, row, List.of(new Span(newest, row.part().begin())), condition.toString());
+        boolean unused =
+                replace(connection, row, List.of(new Span(newest, row.part().begin())), condition.toString());
     }
 
     long newestLog(Connection connection) throws SQLException {
@@ -113,7 +114,8 @@ final class PartitionSpans {
 
     /** Returns the ids of the pinned partitions that use a log's table. */
     Set<Integer> pinnedIn(Connection connection, long log) throws SQLException {
-        String pinned = "SELECT " + JdbcPartition.COLUMNS + " FROM tern_topic t JOIN tern_part p ON p.topic = t.id WHERE ";
+        String pinned =
+                "SELECT " + JdbcPartition.COLUMNS + " FROM tern_topic t JOIN tern_part p ON p.topic = t.id WHERE ";
         return dialect.query(connection, pinned + IS_PINNED, JdbcPartition::read).stream()
                 .filter(part -> part.spans().stream().anyMatch(span -> (span.log() - log) % Dialect.LOG_TABLES == 0))
                 .map(JdbcPartition::id)

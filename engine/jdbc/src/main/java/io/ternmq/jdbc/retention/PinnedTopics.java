@@ -189,7 +189,7 @@ public final class PinnedTopics {
         String topic = parts.get(0).part().partition().topic();
         boolean isOfClients =
                 !JdbcNames.isOfGroup(topic) && !topic.equals(AuditAdmin.TOPIC) && !topic.equals(JdbcNames.REPLIES);
-        return Optional.of(
-                new Line(parts.get(0).topic(), topic, group, messages, bytes, oldestMs, isOfClients && bytes > bytesMax));
+        return Optional.of(new Line(
+                parts.get(0).topic(), topic, group, messages, bytes, oldestMs, isOfClients && bytes > bytesMax));
     }
 }

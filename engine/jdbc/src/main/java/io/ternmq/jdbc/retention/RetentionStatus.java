@@ -71,8 +71,8 @@ public final class RetentionStatus {
         long nowMs = dialect.number(connection, "SELECT $now").orElseThrow();
         List<Line> lines = overdue.read(connection);
         block(lines);
-        List<HealthProblem> problems = new ArrayList<>(
-                RetentionRules.overdue(lines.stream().map(line -> line.at(nowMs)).toList()));
+        List<HealthProblem> problems = new ArrayList<>(RetentionRules.overdue(
+                lines.stream().map(line -> line.at(nowMs)).toList()));
         problems.addAll(RetentionRules.lost(new LossRows(dialect).read(connection), nowMs));
         return problems;
     }
@@ -87,7 +87,8 @@ public final class RetentionStatus {
             overdue.removeIf(
                     connection,
                     line -> line.group().equals(group)
-                            && (topic == null || (line.blocksSends() && line.topic().equals(topic))));
+                            && (topic == null
+                                    || (line.blocksSends() && line.topic().equals(topic))));
             refresh(connection);
         }
     }

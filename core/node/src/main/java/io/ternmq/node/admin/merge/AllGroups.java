@@ -67,7 +67,8 @@ final class AllGroups implements GroupAdmin {
 
     @Override
     public long removeTopic(String name, String topic) {
-        TopicRemoval.requireUnsubscribed(this, name, topic); // before any shard changes, since only one may know a member
+        TopicRemoval.requireUnsubscribed(
+                this, name, topic); // before any shard changes, since only one may know a member
         return calls.broadcast(admin -> admin.groups().removeTopic(name, topic), Long::sum);
     }
 
