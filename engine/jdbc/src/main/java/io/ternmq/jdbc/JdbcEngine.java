@@ -34,8 +34,8 @@ import io.ternmq.jdbc.outbox.OutboxParts;
 import io.ternmq.jdbc.read.LogPoller;
 import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.retention.RetentionLease;
+import io.ternmq.jdbc.retention.RetentionRows;
 import io.ternmq.jdbc.retention.RetentionStatus;
-import io.ternmq.jdbc.retention.StoredRetention;
 import io.ternmq.jdbc.retention.TopicExpiry;
 import io.ternmq.jdbc.schedule.DatabaseSchedules;
 import io.ternmq.jdbc.send.Appender;
@@ -189,7 +189,7 @@ public final class JdbcEngine implements Engine {
         var jobs = new JobSends(recalling, new JobRows(qualified, waiting), mover, databaseClock, this::schedule);
         var olderProcesses = new OlderProcesses(checkpointing, dialect, database.olderProcesses());
         every(settings.heartbeat(), olderProcesses::refresh);
-        var retention = new StoredRetention(dialect, settings.retention());
+        var retention = new RetentionRows(dialect, settings.retention());
         this.retentionStatus = new RetentionStatus(retention);
         startRetention(retention, process, settings);
         this.sends = new JdbcSends(
@@ -297,7 +297,7 @@ public final class JdbcEngine implements Engine {
     }
 
     /** The first steps precede this process's first send, because that looks up its topic in the same session. */
-    private void startRetention(StoredRetention stored, String process, JdbcSettings settings) {
+    private void startRetention(RetentionRows stored, String process, JdbcSettings settings) {
         if (settings.role() != JdbcSettings.Role.TOOL) {
             var lease = new RetentionLease(
                     stored, process, settings.explicitRetention(), settings.role() == JdbcSettings.Role.APPLICATION);

@@ -3,7 +3,7 @@ package io.ternmq.jdbc;
 import io.ternmq.TernMQ;
 import io.ternmq.engine.TransactionOutbox;
 import io.ternmq.jdbc.outbox.OutboxSettings;
-import io.ternmq.jdbc.retention.StoredRetention;
+import io.ternmq.jdbc.retention.RetentionRows;
 import io.ternmq.jdbc.sql.SqlFailures;
 import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.runtime.EngineMQ;
@@ -105,7 +105,7 @@ public final class JdbcProvider implements EngineProvider {
                         List.of(),
                         Optional.empty(),
                         settings),
-                settings.containsKey(StoredRetention.TIME) ? parsed : parsed.as(JdbcSettings.Role.SERVER));
+                settings.containsKey(RetentionRows.TIME) ? parsed : parsed.as(JdbcSettings.Role.SERVER));
     }
 
     static JdbcEngine engine(Address address, OpenOptions options, JdbcSettings settings) {

@@ -2,10 +2,10 @@ package io.ternmq.jdbc;
 
 import io.ternmq.TernMQException;
 import io.ternmq.admin.common.DiscardReason;
-import io.ternmq.jdbc.consume.LateStarts;
+import io.ternmq.jdbc.consume.LateStartRows;
 import io.ternmq.jdbc.retention.PinnedTopics;
 import io.ternmq.jdbc.retention.RetentionLease;
-import io.ternmq.jdbc.retention.StoredRetention;
+import io.ternmq.jdbc.retention.RetentionRows;
 import io.ternmq.jdbc.retention.TopicExpiry;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
@@ -52,7 +52,7 @@ final class JdbcRetention {
     private static final long DEAD_PROCESS_MS = Duration.ofDays(1).toMillis();
 
     private final Dialect dialect;
-    private final StoredRetention stored;
+    private final RetentionRows stored;
     private final PinnedTopics pinned;
     private final LogTable table;
     private final TopicExpiry topics;
@@ -71,7 +71,7 @@ final class JdbcRetention {
     private record LogRow(long number, long beganMs, long ageMs) {}
 
     /** @param truncates whether to empty tables by TRUNCATE instead of DELETE */
-    JdbcRetention(StoredRetention stored, boolean truncates, LongSupplier nanoTime) {
+    JdbcRetention(RetentionRows stored, boolean truncates, LongSupplier nanoTime) {
         this.dialect = stored.dialect();
         this.stored = stored;
         this.pinned = new PinnedTopics(stored, nanoTime);
@@ -205,7 +205,7 @@ final class JdbcRetention {
         }
         if (dialect.version() >= 3) {
             dialect.deleteUnlocked(connection, "tern_sent", Dialect.SENT_KEY, "until < (SELECT $now)");
-            new LateStarts(dialect).deleteUnused(connection);
+            new LateStartRows(dialect).deleteUnused(connection);
         }
         dialect.deleteUnlocked(
                 connection,

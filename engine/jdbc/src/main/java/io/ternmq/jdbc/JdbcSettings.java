@@ -2,7 +2,7 @@ package io.ternmq.jdbc;
 
 import io.ternmq.admin.text.DurationText;
 import io.ternmq.admin.text.SizeText;
-import io.ternmq.jdbc.retention.StoredRetention;
+import io.ternmq.jdbc.retention.RetentionRows;
 import io.ternmq.jdbc.schema.SchemaNames;
 import io.ternmq.jdbc.sql.Dialect;
 import java.time.Duration;
@@ -68,15 +68,14 @@ record JdbcSettings(
                 throw new IllegalArgumentException("setting: '" + name + "' (expected: one of " + NAMES + ")");
             }
         }
-        Duration retention =
-                time(settings, StoredRetention.TIME, "168h", Duration.ofMinutes(1), Duration.ofDays(3_653));
+        Duration retention = time(settings, RetentionRows.TIME, "168h", Duration.ofMinutes(1), Duration.ofDays(3_653));
         Map<String, Long> explicit = new HashMap<>();
-        if (settings.containsKey(StoredRetention.TIME)) {
-            explicit.put(StoredRetention.TIME, retention.toMillis());
+        if (settings.containsKey(RetentionRows.TIME)) {
+            explicit.put(RetentionRows.TIME, retention.toMillis());
         }
-        String overdueSize = settings.get(StoredRetention.OVERDUE_SIZE);
+        String overdueSize = settings.get(RetentionRows.OVERDUE_SIZE);
         if (overdueSize != null) {
-            explicit.put(StoredRetention.OVERDUE_SIZE, overdueBytes(overdueSize));
+            explicit.put(RetentionRows.OVERDUE_SIZE, overdueBytes(overdueSize));
         }
         return new JdbcSettings(
                 SchemaNames.checkedPrefix(settings.getOrDefault("prefix", "tern_")),
@@ -140,7 +139,7 @@ record JdbcSettings(
     private static long overdueBytes(String value) {
         return SizeText.parse(value)
                 .filter(bytes -> bytes >= OVERDUE_BYTES_MIN)
-                .orElseThrow(() -> new IllegalArgumentException(StoredRetention.OVERDUE_SIZE + ": '" + value
+                .orElseThrow(() -> new IllegalArgumentException(RetentionRows.OVERDUE_SIZE + ": '" + value
                         + "' (expected: a size of 1KiB or more, such as 50GiB" + SizeText.cause(value) + ")"));
     }
 

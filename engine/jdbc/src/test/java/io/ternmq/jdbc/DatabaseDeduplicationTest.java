@@ -12,7 +12,7 @@ import io.ternmq.ReceivedMessage;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
 import io.ternmq.TransactionChecker.Decision;
-import io.ternmq.jdbc.retention.StoredRetention;
+import io.ternmq.jdbc.retention.RetentionRows;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.jdbc.server.Queries;
@@ -154,7 +154,7 @@ class DatabaseDeduplicationTest {
             connection.setAutoCommit(false);
             mq.joining(connection).send(message("joined"));
             connection.setAutoCommit(true);
-            new JdbcRetention(new StoredRetention(dialect, Duration.ofDays(7)), false, System::nanoTime)
+            new JdbcRetention(new RetentionRows(dialect, Duration.ofDays(7)), false, System::nanoTime)
                     .enforce(connection);
         }
 

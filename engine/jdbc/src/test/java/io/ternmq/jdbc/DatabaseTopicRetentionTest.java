@@ -15,7 +15,7 @@ import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
 import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.jdbc.retention.RetentionLease;
-import io.ternmq.jdbc.retention.StoredRetention;
+import io.ternmq.jdbc.retention.RetentionRows;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.jdbc.server.Sessions;
@@ -50,7 +50,7 @@ class DatabaseTopicRetentionTest {
     void retainedMessagesOutliveTheLogTablesAndOthersAreDeleted(DatabaseKind kind, boolean truncates) {
         String url = DatabaseServer.shared(kind).url();
         dialect = kind.isPostgres() ? new PostgresDialect("own_", 3) : MySqlDialect.of("own_", 3);
-        JdbcRetention retention = new JdbcRetention(new StoredRetention(dialect, KEPT), truncates, System::nanoTime);
+        JdbcRetention retention = new JdbcRetention(new RetentionRows(dialect, KEPT), truncates, System::nanoTime);
         List<String> handled = new CopyOnWriteArrayList<>();
         List<String> sent = new ArrayList<>();
         try (TernMQ mq = TernMQ.at(url).set("prefix", "own_").set("beat", "1s").open();
@@ -119,7 +119,7 @@ class DatabaseTopicRetentionTest {
                 other.submit("taking a turn", connection -> {
                             String expire = "UPDATE tern_chore SET until = 0 WHERE name = ?";
                             int count = dialect.update(connection, expire, RetentionLease.NAME);
-                            var stored = new StoredRetention(dialect, KEPT);
+                            var stored = new RetentionRows(dialect, KEPT);
                             retention.enforce(new RetentionLease(stored, "test", Map.of(), true), session, other);
                             return count;
                         })
@@ -157,7 +157,7 @@ class DatabaseTopicRetentionTest {
                     .join();
             producer.send(Message.to("orders").body("new"));
 
-            enforce(new JdbcRetention(new StoredRetention(dialect, Duration.ofDays(7)), false, System::nanoTime));
+            enforce(new JdbcRetention(new RetentionRows(dialect, Duration.ofDays(7)), false, System::nanoTime));
 
             assertThat(number("SELECT count(*) FROM " + Dialect.logTable(0))).isOne();
             assertThat(number("SELECT count(*) FROM tern_entry WHERE space = 'deleted-topic'"))
@@ -192,7 +192,7 @@ class DatabaseTopicRetentionTest {
             }
             mq.admin().putTopic("orders", 1, Map.of("retention.time", "1s"));
 
-            var retention = new JdbcRetention(new StoredRetention(dialect, KEPT), false, System::nanoTime);
+            var retention = new JdbcRetention(new RetentionRows(dialect, KEPT), false, System::nanoTime);
             await().atMost(Duration.ofMinutes(1)).until(() -> {
                 enforce(retention);
                 return number("SELECT min(number) FROM tern_logs") > 0 && rows("orders") < 3;
@@ -234,7 +234,7 @@ class DatabaseTopicRetentionTest {
             }
             await().atMost(Duration.ofMinutes(1)).until(() -> rows("%RETRY%billing") > 0);
 
-            var retention = new JdbcRetention(new StoredRetention(dialect, KEPT), false, System::nanoTime);
+            var retention = new JdbcRetention(new RetentionRows(dialect, KEPT), false, System::nanoTime);
             await().atMost(Duration.ofMinutes(1)).until(() -> {
                 enforce(retention);
                 return number("SELECT min(number) FROM tern_logs") > 0;

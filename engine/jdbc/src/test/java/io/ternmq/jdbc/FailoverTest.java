@@ -15,7 +15,7 @@ import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.TransactionChecker.Decision;
 import io.ternmq.jdbc.outbox.OutboxSettings;
-import io.ternmq.jdbc.retention.StoredRetention;
+import io.ternmq.jdbc.retention.RetentionRows;
 import io.ternmq.jdbc.retention.TopicExpiry;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
@@ -425,7 +425,7 @@ class FailoverTest {
 
         try (Connection connection =
                 connect(after(1, "regexp_replace", () -> restoreAndSend(List.of("new"), "logs", "part")))) {
-            new JdbcRetention(new StoredRetention(dialect(), RETENTION), truncates, () -> 0).enforce(connection);
+            new JdbcRetention(new RetentionRows(dialect(), RETENTION), truncates, () -> 0).enforce(connection);
         }
         assertStored("old", "new");
         assertThat(Queries.number(url, "SELECT count(*) FROM " + prefix + "logs WHERE number = 0"))
@@ -440,7 +440,7 @@ class FailoverTest {
         }
         copyToStandby("log_0");
         execute("INSERT INTO $logs VALUES (1, 1)");
-        var retention = new JdbcRetention(new StoredRetention(dialect(), RETENTION), false, () -> 0);
+        var retention = new JdbcRetention(new RetentionRows(dialect(), RETENTION), false, () -> 0);
 
         try (Connection connection = connect(after(1, "DELETE FROM .*log_0", () -> restore("log_0")))) {
             retention.enforce(connection);
@@ -582,7 +582,7 @@ class FailoverTest {
     }
 
     private TopicExpiry expiry() {
-        return new TopicExpiry(new StoredRetention(dialect(), RETENTION), () -> 0);
+        return new TopicExpiry(new RetentionRows(dialect(), RETENTION), () -> 0);
     }
 
     /** It moves no waiting messages. */

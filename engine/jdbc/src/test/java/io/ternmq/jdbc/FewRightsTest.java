@@ -9,7 +9,7 @@ import io.ternmq.Message;
 import io.ternmq.Reader;
 import io.ternmq.TernMQ;
 import io.ternmq.UnavailableException;
-import io.ternmq.jdbc.retention.StoredRetention;
+import io.ternmq.jdbc.retention.RetentionRows;
 import io.ternmq.jdbc.schema.PrintSchema;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
@@ -45,7 +45,7 @@ class FewRightsTest {
         makeTables(database, isPostgres);
 
         Dialect dialect = isPostgres ? new PostgresDialect("tern_", 2) : MySqlDialect.of("tern_", 2);
-        JdbcRetention jdbcRetention = new JdbcRetention(new StoredRetention(dialect, KEPT), true, System::nanoTime);
+        JdbcRetention jdbcRetention = new JdbcRetention(new RetentionRows(dialect, KEPT), true, System::nanoTime);
         List<String> handled = new CopyOnWriteArrayList<>();
         try (TernMQ mq = TernMQ.at(url).set("schema", "check").open();
                 Session session = Sessions.dedicated(

@@ -3,8 +3,8 @@ package io.ternmq.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.TernMQ;
+import io.ternmq.jdbc.retention.RetentionRows;
 import io.ternmq.jdbc.retention.RetentionStatus;
-import io.ternmq.jdbc.retention.StoredRetention;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.sql.Dialect;
 import java.time.Duration;
@@ -38,7 +38,7 @@ class ForgottenGroupTest {
             rig.age(Duration.ofDays(8));
             long held = (long) topics * PARTITIONS;
             String rows = "SELECT count(*) FROM " + Dialect.logTable(0);
-            var status = new RetentionStatus(new StoredRetention(rig.dialect, RetentionRig.WEEK));
+            var status = new RetentionStatus(new RetentionRows(rig.dialect, RetentionRig.WEEK));
 
             long holdingMs = turnsUntil(
                     rig,

@@ -7,7 +7,7 @@ import io.ternmq.Message;
 import io.ternmq.Reader;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.TernMQ;
-import io.ternmq.jdbc.retention.StoredRetention;
+import io.ternmq.jdbc.retention.RetentionRows;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.jdbc.server.Sessions;
@@ -39,8 +39,7 @@ class JdbcRetentionTest {
     void oldMessagesGoAndNoneIsMissedWhileTablesAreUsedInTurn(DatabaseKind kind, boolean truncates) {
         String url = DatabaseServer.shared(kind).url();
         Dialect dialect = kind.isPostgres() ? new PostgresDialect("kept_", 2) : MySqlDialect.of("kept_", 2);
-        JdbcRetention jdbcRetention =
-                new JdbcRetention(new StoredRetention(dialect, KEPT), truncates, System::nanoTime);
+        JdbcRetention jdbcRetention = new JdbcRetention(new RetentionRows(dialect, KEPT), truncates, System::nanoTime);
         List<String> handled = new CopyOnWriteArrayList<>();
         List<String> sent = new ArrayList<>();
         try (TernMQ mq = TernMQ.at(url).set("prefix", "kept_").open();

@@ -12,7 +12,7 @@ import io.ternmq.ReceivedMessage;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
 import io.ternmq.UnavailableException;
-import io.ternmq.jdbc.retention.StoredRetention;
+import io.ternmq.jdbc.retention.RetentionRows;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.jdbc.server.Queries;
@@ -124,7 +124,7 @@ class MySqlSetupTest {
         Dialect dialect = MySqlDialect.of("tern_", 2);
         boolean truncates = JdbcSettings.of(Map.of()).truncates(dialect);
         JdbcRetention jdbcRetention =
-                new JdbcRetention(new StoredRetention(dialect, Duration.ofMillis(60)), truncates, System::nanoTime);
+                new JdbcRetention(new RetentionRows(dialect, Duration.ofMillis(60)), truncates, System::nanoTime);
         try (TernMQ mq = TernMQ.open(url);
                 Session session = Sessions.dedicated(
                         "retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {

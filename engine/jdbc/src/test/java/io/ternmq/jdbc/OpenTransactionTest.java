@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.Message;
 import io.ternmq.TernMQ;
-import io.ternmq.jdbc.retention.StoredRetention;
+import io.ternmq.jdbc.retention.RetentionRows;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.jdbc.server.Queries;
@@ -61,7 +61,7 @@ class OpenTransactionTest {
                                     .mapToObj(i -> "(-1, " + i % 7 + ", " + i + ", 0)")
                                     .toList()));
             JdbcRetention jdbcRetention =
-                    new JdbcRetention(new StoredRetention(dialect, Duration.ofDays(1)), false, System::nanoTime);
+                    new JdbcRetention(new RetentionRows(dialect, Duration.ofDays(1)), false, System::nanoTime);
             session.submit("tidying", jdbcRetention::enforce).join();
             assertThat(Queries.number(database.url(), "SELECT count(*) FROM open_once"))
                     .isZero();

@@ -2,7 +2,7 @@ package io.ternmq.jdbc;
 
 import io.ternmq.TernMQ;
 import io.ternmq.jdbc.retention.RetentionLease;
-import io.ternmq.jdbc.retention.StoredRetention;
+import io.ternmq.jdbc.retention.RetentionRows;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.jdbc.server.Sessions;
@@ -39,7 +39,7 @@ final class RetentionRig implements AutoCloseable {
     }
 
     private JdbcRetention newProcess() {
-        return new JdbcRetention(new StoredRetention(dialect, WEEK), !dialect.isMySql(), System::nanoTime);
+        return new JdbcRetention(new RetentionRows(dialect, WEEK), !dialect.isMySql(), System::nanoTime);
     }
 
     TernMQ open() {
@@ -62,7 +62,7 @@ final class RetentionRig implements AutoCloseable {
     /** @param knowsTime false for a server without retention settings */
     void turn(boolean knowsTime) {
         update("UPDATE tern_chore SET until = 0 WHERE name = ?", RetentionLease.NAME);
-        var lease = new RetentionLease(new StoredRetention(dialect, WEEK), "test", Map.of(), knowsTime);
+        var lease = new RetentionLease(new RetentionRows(dialect, WEEK), "test", Map.of(), knowsTime);
         CompletableFuture.runAsync(() -> retention.enforce(lease, session, background), background::execute)
                 .join();
     }

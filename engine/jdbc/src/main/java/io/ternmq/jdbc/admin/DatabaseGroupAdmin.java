@@ -12,7 +12,7 @@ import io.ternmq.admin.common.TopicRemoval;
 import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
 import io.ternmq.jdbc.consume.LiveMember;
-import io.ternmq.jdbc.consume.Subscriptions;
+import io.ternmq.jdbc.consume.SubscriptionRows;
 import io.ternmq.jdbc.topic.DiscardRows;
 import io.ternmq.jdbc.topic.Group;
 import io.ternmq.jdbc.topic.JdbcNames;
@@ -201,7 +201,7 @@ record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
         TopicRemoval.requireUnsubscribed(this, name, topic);
         context.await(context.parts().consumers().checkpoint());
         boolean wasAwaited = context.sql().call(connection -> {
-            var subscriptions = new Subscriptions(context.parts().dialect());
+            var subscriptions = new SubscriptionRows(context.parts().dialect());
             subscriptions.settle(connection);
             return subscriptions.remove(connection, group.id(), topic);
         });

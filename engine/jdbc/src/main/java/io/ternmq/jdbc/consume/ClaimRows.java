@@ -70,7 +70,7 @@ record ClaimRows(Dialect dialect) {
     /** Does nothing if the group has an offset in the partition. */
     void startAtFirst(Connection connection, int group, int part, long begin) throws SQLException {
         if (put(connection, group, part, begin)) {
-            new LateStarts(dialect).remove(connection, part);
+            new LateStartRows(dialect).remove(connection, part);
         }
     }
 

@@ -160,7 +160,7 @@ public final class JdbcConsumers implements AutoCloseable {
         }
         return session.run("subscribing group '" + group.name() + "'", connection -> {
             for (String topic : options.topics().keySet()) {
-                new Subscriptions(dialect).add(connection, group.id(), topic);
+                new SubscriptionRows(dialect).add(connection, group.id(), topic);
             }
         });
     }
@@ -168,10 +168,10 @@ public final class JdbcConsumers implements AutoCloseable {
     /** Call before a group without offsets in the topic starts anywhere but at the earliest message. */
     public CompletableFuture<Void> beforeLateStart(String topic) {
         return session.run("starting a group in '" + topic + "'", connection -> {
-            new Subscriptions(dialect).settle(connection);
+            new SubscriptionRows(dialect).settle(connection);
             Optional<JdbcTopic> found = jdbcTopics.refresh(connection, topic);
             if (found.isPresent()) {
-                new LateStarts(dialect).add(connection, found.get());
+                new LateStartRows(dialect).add(connection, found.get());
             }
         });
     }
@@ -265,7 +265,7 @@ public final class JdbcConsumers implements AutoCloseable {
                         int part = stored.id();
                         claims.set(connection, group.id(), part, each.getValue());
                         if (each.getValue() <= stored.begin()) {
-                            new LateStarts(dialect).remove(connection, part);
+                            new LateStartRows(dialect).remove(connection, part);
                         }
                         if (isReset) {
                             claims.clearLateAcks(connection, group.id(), part);

@@ -24,7 +24,7 @@ record LossRows(Dialect dialect) {
 
     List<Loss> read(Connection connection) throws SQLException {
         return parse(new EntryRows(dialect)
-                .get(connection, StoredRetention.SPACE, NAME)
+                .get(connection, RetentionRows.SPACE, NAME)
                 .map(Entry::value));
     }
 
@@ -33,7 +33,7 @@ record LossRows(Dialect dialect) {
             return;
         }
         RetentionRules.recent(added, nowMs).forEach(loss -> LOG.warn("Messages have expired: {}", loss.text()));
-        new EntryRows(dialect).update(connection, StoredRetention.SPACE, NAME, stored -> {
+        new EntryRows(dialect).update(connection, RetentionRows.SPACE, NAME, stored -> {
             List<Loss> all = new ArrayList<>(added);
             all.addAll(parse(stored));
             return Optional.of(RetentionRules.recent(all, nowMs).stream()

@@ -69,7 +69,7 @@ record OverdueRows(Dialect dialect) {
 
     List<Line> read(Connection connection) throws SQLException {
         return parse(new EntryRows(dialect)
-                .get(connection, StoredRetention.SPACE, NAME)
+                .get(connection, RetentionRows.SPACE, NAME)
                 .map(Entry::value));
     }
 
@@ -89,14 +89,14 @@ record OverdueRows(Dialect dialect) {
                 .thenComparingLong(Line::bytes)
                 .reversed());
         Optional<String> text = text(lines.subList(0, Math.min(lines.size(), LINES_MAX)));
-        new EntryRows(dialect).update(connection, StoredRetention.SPACE, NAME, old -> text);
+        new EntryRows(dialect).update(connection, RetentionRows.SPACE, NAME, old -> text);
     }
 
     void removeIf(Connection connection, Predicate<Line> condition) throws SQLException {
         new EntryRows(dialect)
                 .update(
                         connection,
-                        StoredRetention.SPACE,
+                        RetentionRows.SPACE,
                         NAME,
                         old -> text(
                                 parse(old).stream().filter(condition.negate()).toList()));

@@ -1,8 +1,8 @@
 package io.ternmq.jdbc.retention;
 
 import io.ternmq.admin.AuditAdmin;
-import io.ternmq.jdbc.retention.Holds.Hold;
 import io.ternmq.jdbc.retention.OverdueRows.Line;
+import io.ternmq.jdbc.retention.PartitionHolds.Hold;
 import io.ternmq.jdbc.retention.PartitionSpans.Row;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.state.Entry;
@@ -41,7 +41,7 @@ public final class PinnedTopics {
     private static final int PAGE_ENTRIES = 2_000;
 
     private final Dialect dialect;
-    private final StoredRetention stored;
+    private final RetentionRows stored;
     private final LongSupplier nanoTime;
     private final PartitionSpans spans;
     private final EntryRows entries;
@@ -62,7 +62,7 @@ public final class PinnedTopics {
      */
     public record Survey(Set<Integer> due, boolean isComplete) {}
 
-    public PinnedTopics(StoredRetention stored, LongSupplier nanoTime) {
+    public PinnedTopics(RetentionRows stored, LongSupplier nanoTime) {
         this.dialect = stored.dialect();
         this.stored = stored;
         this.nanoTime = nanoTime;
@@ -79,7 +79,7 @@ public final class PinnedTopics {
                 .filter(Row::awaitsGroups)
                 .toList();
         String ofPinnedTopics = "p.topic IN (SELECT p.topic FROM tern_part p WHERE " + PartitionSpans.IS_PINNED + ")";
-        Map<Integer, Hold> holds = new Holds(dialect).find(connection, rows, ofPinnedTopics);
+        Map<Integer, Hold> holds = new PartitionHolds(dialect).find(connection, rows, ofPinnedTopics);
         Map<String, Entry> leftover = tallies(connection);
         long timeMs = stored.timeMs(connection);
         long bytesMax = stored.overdueBytesMax(connection);

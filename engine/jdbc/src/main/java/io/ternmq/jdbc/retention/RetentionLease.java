@@ -26,7 +26,7 @@ public final class RetentionLease {
     private static final String INSERT =
             "INSERT INTO tern_chore (name, until) VALUES (?, $now + " + (TURN.toMillis() + LEASE_MS) / 2 + ")";
 
-    private final StoredRetention stored;
+    private final RetentionRows stored;
     private final Dialect dialect;
     private final String process;
     private final Map<String, Long> explicit;
@@ -41,10 +41,10 @@ public final class RetentionLease {
     }
 
     /**
-     * @param explicit the values that this process was given, by their names in {@link StoredRetention}
+     * @param explicit the values that this process was given, by their names in {@link RetentionRows}
      * @param knowsTime false for a server without a retention time of its own
      */
-    public RetentionLease(StoredRetention stored, String process, Map<String, Long> explicit, boolean knowsTime) {
+    public RetentionLease(RetentionRows stored, String process, Map<String, Long> explicit, boolean knowsTime) {
         this.stored = stored;
         this.dialect = stored.dialect();
         this.process = process;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** This process's view of what retention has found, in whichever process it ran. Thread-safe. */
 public final class RetentionStatus {
-    private final StoredRetention stored;
+    private final RetentionRows stored;
     private final Dialect dialect;
     private final OverdueRows overdue;
 
@@ -25,7 +25,7 @@ public final class RetentionStatus {
 
     private volatile long timeMs;
 
-    public RetentionStatus(StoredRetention stored) {
+    public RetentionStatus(RetentionRows stored) {
         this.stored = stored;
         this.dialect = stored.dialect();
         this.overdue = new OverdueRows(dialect);
@@ -57,7 +57,7 @@ public final class RetentionStatus {
     }
 
     private void block(List<Line> lines) {
-        String shortage = "it is over " + StoredRetention.OVERDUE_SIZE;
+        String shortage = "it is over " + RetentionRows.OVERDUE_SIZE;
         blocked = lines.stream()
                 .filter(Line::blocksSends)
                 .collect(Collectors.toUnmodifiableMap(

@@ -3,10 +3,10 @@ package io.ternmq.jdbc.retention;
 import io.ternmq.BusyException;
 import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.admin.problem.RetentionRules.Loss;
-import io.ternmq.jdbc.consume.Subscriptions;
+import io.ternmq.jdbc.consume.SubscriptionRows;
 import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.read.ReadHistory.Sample;
-import io.ternmq.jdbc.retention.Holds.Hold;
+import io.ternmq.jdbc.retention.PartitionHolds.Hold;
 import io.ternmq.jdbc.retention.PartitionSpans.Row;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.SqlTransaction;
@@ -34,7 +34,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Deletes the messages of single topics: by their own retention, by a purge, or because their {@link Holds} have ended.
+ * Deletes the messages of single topics: by their own retention, by a purge, or once their holds have ended.
  * Any number of processes may do this concurrently, but only the holder of the retention lease may pin and unpin
  * partitions (see {@link PartitionSpans}). Immutable; runs on the thread that holds the connection.
  */
@@ -57,23 +57,23 @@ public final class TopicExpiry {
     private static final int TRIES_MAX = 10;
 
     private final Dialect dialect;
-    private final StoredRetention stored;
+    private final RetentionRows stored;
     private final LongSupplier nanoTime;
     private final PartitionSpans spans;
     private final PartitionLimits limits;
-    private final Holds holds;
+    private final PartitionHolds holds;
     private final ExpiredRows expired;
     private final DiscardRows discards;
     private final EntryRows entries;
     private final LogTableReader log;
 
-    public TopicExpiry(StoredRetention stored, LongSupplier nanoTime) {
+    public TopicExpiry(RetentionRows stored, LongSupplier nanoTime) {
         this.dialect = stored.dialect();
         this.stored = stored;
         this.nanoTime = nanoTime;
         this.spans = new PartitionSpans(dialect);
         this.limits = new PartitionLimits(dialect);
-        this.holds = new Holds(dialect);
+        this.holds = new PartitionHolds(dialect);
         this.expired = new ExpiredRows(dialect);
         this.discards = new DiscardRows(dialect);
         this.entries = new EntryRows(dialect);
@@ -110,7 +110,7 @@ public final class TopicExpiry {
                 }
             }
         }
-        new Subscriptions(dialect).settle(connection);
+        new SubscriptionRows(dialect).settle(connection);
         return ids;
     }
 
@@ -134,7 +134,7 @@ public final class TopicExpiry {
         if (!rows.isEmpty() && rows.get(0).retention().timeMs() != TopicRetention.DEFAULT) {
             RetentionLease.requirePerTopic(connection, dialect);
         }
-        new Subscriptions(dialect).settle(connection);
+        new SubscriptionRows(dialect).settle(connection);
         expire(connection, rows, TopicRetention.UNLIMITED, slice());
     }
 
@@ -185,7 +185,7 @@ public final class TopicExpiry {
         List<Row> rows = spans.where(connection, "p.earlier LIKE ?", number + ":%").stream()
                 .filter(row -> firstOfNextLog(row) > row.part().begin())
                 .toList();
-        new Subscriptions(dialect).settle(connection);
+        new SubscriptionRows(dialect).settle(connection);
         Map<Integer, Hold> held = holds.find(connection, rows, "1 = 1");
         List<Row> kept = rows.stream()
                 .filter(row -> row.retention().timeMs() != TopicRetention.DEFAULT

@@ -1,6 +1,6 @@
 package io.ternmq.jdbc.retention;
 
-import io.ternmq.jdbc.consume.LateStarts;
+import io.ternmq.jdbc.consume.LateStartRows;
 import io.ternmq.jdbc.consume.StoredProgress;
 import io.ternmq.jdbc.retention.PartitionSpans.Row;
 import io.ternmq.jdbc.sql.Dialect;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the first message of each partition that somebody is still owed. Only a topic's own limit deletes that message
  * or a later one. Runs on the thread that holds the connection.
  */
-record Holds(Dialect dialect) {
+record PartitionHolds(Dialect dialect) {
 
     /**
      * @param offset the first message that is owed; {@link Long#MAX_VALUE} if the partition has no holder
@@ -50,7 +50,7 @@ record Holds(Dialect dialect) {
             String condition,
             Map<Integer, Map<String, Map<Integer, Long>>> offsets)
             throws SQLException {
-        var starts = new LateStarts(dialect);
+        var starts = new LateStartRows(dialect);
         Map<Integer, Long> late = starts.read(connection, condition);
         Map<Integer, Hold> holds = new HashMap<>();
         for (Row row : rows) {

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param ownTime applies while no time is stored
  */
-public record StoredRetention(Dialect dialect, Duration ownTime) {
+public record RetentionRows(Dialect dialect, Duration ownTime) {
     /** The setting's name. Its entry has milliseconds. */
     public static final String TIME = "retention.time";
 
@@ -25,7 +25,7 @@ public record StoredRetention(Dialect dialect, Duration ownTime) {
 
     static final String SPACE = "retention";
 
-    private static final Logger LOG = LoggerFactory.getLogger(StoredRetention.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RetentionRows.class);
     private static final long OVERDUE_BYTES_DEFAULT = 10L << 30;
 
     public long timeMs(Connection connection) throws SQLException {

@@ -14,7 +14,7 @@ import java.util.Optional;
  * exists, the entry {@code GROUP_ID TOPIC} stands for them. Schemas before version 3 store none. Runs on the thread
  * that holds the connection.
  */
-public record Subscriptions(Dialect dialect) {
+public record SubscriptionRows(Dialect dialect) {
     private static final String SPACE = "awaited-topic";
 
     /** For a member that starts at the earliest message, and commits nothing until it has consumed one. */

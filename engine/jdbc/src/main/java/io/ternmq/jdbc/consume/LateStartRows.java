@@ -17,7 +17,7 @@ import java.util.Optional;
  * a delivery. Each has an entry under its id, with its end offset at that time. Schemas before version 3 store none.
  * Runs on the thread that holds the connection.
  */
-public record LateStarts(Dialect dialect) {
+public record LateStartRows(Dialect dialect) {
     private static final String SPACE = "late-start";
 
     /** Call before a new group commits the offsets at which it starts. */
