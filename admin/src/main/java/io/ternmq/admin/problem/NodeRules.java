@@ -62,14 +62,18 @@ public final class NodeRules {
         return problems;
     }
 
+    /** Returns the free space below which a disk is low. */
+    public static long lowDiskBytes(long reserveBytes, long totalBytes) {
+        return Math.max(2 * reserveBytes, totalBytes / 100 * DISK_FREE_PERCENT_MIN);
+    }
+
     private static List<HealthProblem> disk(NodeReport.Disk disk) {
         String problem = disk.problem();
         if (problem != null) {
             return List.of(ProblemKind.DISK_UNUSABLE.at("", problem));
         }
         List<HealthProblem> problems = new ArrayList<>();
-        long warningBytes = Math.max(2 * disk.reserveBytes(), disk.totalBytes() / 100 * DISK_FREE_PERCENT_MIN);
-        if (disk.freeBytes() < warningBytes) {
+        if (disk.freeBytes() < lowDiskBytes(disk.reserveBytes(), disk.totalBytes())) {
             problems.add(space(disk.freeBytes() < disk.reserveBytes(), disk.freeBytes(), disk.reserveBytes(), ""));
         }
         if (UNSAFE_FILE_SYSTEMS.contains(disk.type())) {

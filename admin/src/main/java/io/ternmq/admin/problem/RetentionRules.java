@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Describes what retention keeps for consumers beyond its time, and what a limit has deleted before they got it. */
@@ -22,6 +23,7 @@ public final class RetentionRules {
     public static final String SESSIONS = "TERN_MQTT";
 
     private static final int LOSSES_MAX = GroupRules.GROUPS_MAX;
+    private static final int LOGGED_MAX = 20;
     private static final long KIB = 1_024;
 
     private RetentionRules() {}
@@ -29,12 +31,23 @@ public final class RetentionRules {
     /**
      * The messages of a topic that are stored only because they have not been consumed.
      *
-     * @param group the group that holds most of them; null if they precede the start of every group
+     * @param group the group that holds the oldest of them; null if they precede the start of every group
      * @param ageMs the age of the oldest
      * @param blocksSends whether the topic rejects sends because of them
      */
     public record OverdueBacklog(
             @Nullable String group, String topic, long messages, long bytes, long ageMs, boolean blocksSends) {
+
+        /** Adds another partition's backlog. The sum names the group of the older one. */
+        public OverdueBacklog plus(OverdueBacklog other) {
+            OverdueBacklog older = other.ageMs > ageMs ? other : this;
+            return new OverdueBacklog(
+                    older.group, topic, messages + other.messages, bytes + other.bytes, older.ageMs, blocksSends);
+        }
+
+        public OverdueBacklog blocking() {
+            return new OverdueBacklog(group, topic, messages, bytes, ageMs, true);
+        }
 
         /** Returns the reason for rejecting a send to the topic. */
         public String rejection(String shortage) {
@@ -53,6 +66,12 @@ public final class RetentionRules {
             return "a retention limit has deleted " + messages + (messages == 1 ? " message of " : " messages of ")
                     + topic + " that " + NameEscaping.unescapeGroup(group) + " had not consumed";
         }
+    }
+
+    /** Returns a log line for the losses of one pass of retention. */
+    public static String logLine(List<Loss> losses) {
+        String named = losses.stream().limit(LOGGED_MAX).map(Loss::text).collect(Collectors.joining("; "));
+        return losses.size() > LOGGED_MAX ? named + "; and " + (losses.size() - LOGGED_MAX) + " more such" : named;
     }
 
     /** Returns one problem for each group, however many topics it holds. */

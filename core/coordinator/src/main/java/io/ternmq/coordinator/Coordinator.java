@@ -20,6 +20,7 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
+import io.ternmq.shard.command.Subscriptions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -148,7 +149,7 @@ public final class Coordinator implements AutoCloseable {
 
     /** @param isJoin whether the request is rejected for good if the assignment that it waits for is too large */
     <T> void run(Client client, String group, boolean isJoin, Callback<GroupReply<T>> callback, Step<T> step) {
-        var request = new Pending<>(client.replies(), isJoin, callback);
+        var request = new Pending<>(client, isJoin, callback);
         pending.add(request);
         if (isClosed || !client.submit(new Transition<>(group, step, request).command())) {
             request.fail("the coordinator is busy or has moved");
@@ -224,12 +225,14 @@ public final class Coordinator implements AutoCloseable {
     /** A request without a response yet. */
     private final class Pending<T> {
         private final LoopReplies loop;
+        private final Principal principal;
         private final boolean isJoin;
         private final Callback<GroupReply<T>> callback;
 
-        Pending(LoopReplies loop, boolean isJoin, Callback<GroupReply<T>> callback) {
+        Pending(Client client, boolean isJoin, Callback<GroupReply<T>> callback) {
             this.isJoin = isJoin;
-            this.loop = loop;
+            this.loop = client.replies();
+            this.principal = client.principal();
             this.callback = callback;
         }
 
@@ -299,7 +302,10 @@ public final class Coordinator implements AutoCloseable {
                 } else if (group.isUsed()) {
                     expiry.noteUse(decision, name);
                 }
-                group.store(decision, handedOutMax);
+                Set<String> changed = group.store(decision, handedOutMax);
+                if (request != null && !changed.isEmpty()) {
+                    Subscriptions.add(decision, name, Subscriptions.permitted(request.principal, name, changed));
+                }
             } catch (RuntimeException failure) {
                 // The machine may be ahead of the log, so the next request loads the group again.
                 discard(String.valueOf(failure.getMessage()));

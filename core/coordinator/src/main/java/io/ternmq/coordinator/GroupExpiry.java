@@ -2,9 +2,10 @@ package io.ternmq.coordinator;
 
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.broker.admin.AdminService;
-import io.ternmq.broker.admin.ShardAccess;
+import io.ternmq.log.index.Holes;
+import io.ternmq.log.index.QueueIndex;
 import io.ternmq.node.LocalShard;
-import io.ternmq.node.Node;
+import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
@@ -13,10 +14,12 @@ import io.ternmq.protocol.state.StateType;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.state.GroupRows;
 import io.ternmq.shard.state.RetentionHold;
 import io.ternmq.shard.state.StateWrite;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -27,7 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the groups that Kafka's clients have stopped using, with their offsets. A group stays unless every shard shows
- * that nobody else relies on it. It also stays if its next consumer could not create it again as it is. Runs on the
+ * that nobody else relies on it. It also stays if its next consumer could not create it again as it is, or if it has a
+ * backlog in a topic that keeps messages until they are consumed or for ever. Runs on the
  * metadata shard's leader, from feature level 3 on. Thread-safe.
  */
 final class GroupExpiry {
@@ -40,6 +44,7 @@ final class GroupExpiry {
 
     private final LocalShard shard;
     private final long retentionMs;
+    private final UnsubscribedTopics topics;
 
     /** The time between checks, and between updates of a group's row. */
     private final long periodMs;
@@ -47,6 +52,7 @@ final class GroupExpiry {
     GroupExpiry(LocalShard shard, long retentionMs) {
         this.shard = shard;
         this.retentionMs = retentionMs;
+        this.topics = new UnsubscribedTopics(shard, retentionMs);
         this.periodMs = Math.min(PERIOD_MS_MAX, retentionMs / PERIODS_MIN);
     }
 
@@ -98,6 +104,19 @@ final class GroupExpiry {
                         .allMatch(queueNo -> decision.nextOffset(queueNo) == 0);
     }
 
+    /** Returns whether the group has not consumed messages that the topic keeps for it without a time limit. */
+    static boolean hasKeptBacklog(LocalShard shard, Decision decision, String group, String name) {
+        Topic topic = decision.state().topics().get(name);
+        QueueIndex queues = shard.broker().shard().queues();
+        return topic != null
+                && topic.retention().timeMs() == TopicRetention.UNLIMITED
+                && IntStream.range(0, topic.queueCount()).anyMatch(queueId -> {
+                    int queueNo = topic.queueNo(queueId);
+                    long next = Math.max(queues.minOffset(queueNo), decision.progress().get(group, name, queueId));
+                    return Holes.skip(queues, queueNo, next) < decision.nextOffset(queueNo);
+                });
+    }
+
     private void expire(AdminService admin) {
         Catalog catalog = shard.broker().catalog();
         for (StateKey<Long> key : catalog.table().keys(LAST_USED)) {
@@ -106,14 +125,22 @@ final class GroupExpiry {
             Predicate<Decision> isStillDue = decision ->
                     isDue(decision.state().table(), decision.state().groups().get(group))
                             && isKafkaOnly(shard, decision, group);
-            if (isDue(catalog.table(), catalog.group(group))
-                    && allShardsAgree(new ShardOffsets.CheckGroupExpiry(group, false))
-                    && allShardsAgree(new ShardOffsets.CheckGroupExpiry(group, true))
+            if (!isDue(catalog.table(), catalog.group(group))) {
+                continue;
+            }
+            List<String> held = List.copyOf(topics.heldBy(group).keySet());
+            if (allShardsAgree(new ShardOffsets.CheckGroupExpiry(group, false, held))
+                    && allShardsAgree(new ShardOffsets.CheckGroupExpiry(group, true, held))
                     && admin.tombstones().deleteGroupIf(group, isStillDue)) {
                 LOG.info(
                         "Deleted the group '{}' and its offsets: unused for kafka.offsets-retention",
                         NameEscaping.unescapeGroup(group));
             }
+        }
+        if (catalog.featureLevel().has(Feature.RETENTION_HOLDS)) {
+            shard.broker().coordinatedMembers().groups().stream()
+                    .filter(group -> GroupConfig.of(group).equals(catalog.group(group)))
+                    .forEach(topics::expire);
         }
     }
 
@@ -133,8 +160,6 @@ final class GroupExpiry {
 
     /** Throws if a shard does not respond. */
     private boolean allShardsAgree(ShardOffsets.CheckGroupExpiry check) {
-        Node node = shard.node();
-        return node.router().shards().stream()
-                .allMatch(each -> ShardAccess.await(node.callAsync(each, node.internalCaller(), check)));
+        return !topics.askAll(check).contains(false);
     }
 }

@@ -15,9 +15,12 @@ import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.EpochPage;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.LateStarts;
+import io.ternmq.shard.command.LateStarts.FirstOffset;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.CommittedOffset;
+import io.ternmq.shard.record.OffsetsDeleted;
 import io.ternmq.shard.state.GroupRows;
 import io.ternmq.shard.state.Progress;
 import java.util.ArrayList;
@@ -98,9 +101,9 @@ sealed interface ShardOffsets {
                     queueIds));
             if (!committed.isEmpty()) {
                 if (isAdmitted) {
-                    StateCommands.seek(decision, committed);
+                    StateCommands.seek(decision, committed, FirstOffset.COMMIT);
                 } else {
-                    StateCommands.resetOffsets(decision, committed);
+                    StateCommands.resetOffsets(decision, committed, FirstOffset.COMMIT);
                 }
                 rows.append(true); // after the offsets, which end the earlier rows
             }
@@ -191,7 +194,9 @@ sealed interface ShardOffsets {
                 Topic topic = decision.state().topics().get(name);
                 int count = topic != null && principal.mayViewTopic(name) ? topic.queueCount() : 0;
                 for (int queue = 0; queue < count; queue++) {
-                    long offset = decision.progress().get(group, name, queue);
+                    long offset = topics == null
+                            ? decision.progress().get(group, name, queue)
+                            : LateStarts.askForOffset(decision, group, name, queue);
                     if (pending.getOrDefault(name, Set.of()).contains(queue)) {
                         found.add(new QueueOffset(name, queue, GroupOffset.UNSTABLE, -1, ""));
                     } else if (offset != Progress.NONE) {
@@ -215,20 +220,51 @@ sealed interface ShardOffsets {
      * Asks whether nothing in the shard keeps a group from expiring.
      *
      * @param deletesRetryTopic whether to delete the group's unused retry topic in that case
+     * @param topics those that the group holds in any shard; null from version 0.5
      */
-    record CheckGroupExpiry(String group, boolean deletesRetryTopic) implements ShardOffsets, ShardRequest<Boolean> {
+    record CheckGroupExpiry(String group, boolean deletesRetryTopic, @Nullable List<String> topics) implements ShardOffsets, ShardRequest<Boolean> {
         @Override
         public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {
             client.principal().requireOperator();
             client.submit(
                     StateCommand.write(new LoopCallback<>(client, callback), decision -> {
-                        boolean mayExpire = GroupExpiry.isKafkaOnly(shard, decision, group);
+                        boolean mayExpire = GroupExpiry.isKafkaOnly(shard, decision, group)
+                                && (topics == null ? decision.progress().topics(group) : topics).stream()
+                                        .noneMatch(topic -> GroupExpiry.hasKeptBacklog(shard, decision, group, topic));
                         if (mayExpire && deletesRetryTopic) {
                             decision.requireSpace(Decision.RECORDS_BYTES);
                             decision.state()
                                     .topics()
                                     .decideDelete(Names.retryTopic(group))
                                     .ifPresent(decision::append);
+                        }
+                        return mayExpire;
+                    }),
+                    callback);
+        }
+
+        @Override
+        public boolean isIdempotent() {
+            return true;
+        }
+    }
+
+    /**
+     * Asks whether nothing in the shard keeps a group's offsets in one topic from expiring.
+     *
+     * @param deletes whether to delete them in that case
+     */
+    record CheckTopicExpiry(String group, String topic, boolean deletes) implements ShardOffsets, ShardRequest<Boolean> {
+        @Override
+        public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {
+            client.principal().requireOperator();
+            client.submit(
+                    StateCommand.write(new LoopCallback<>(client, callback), decision -> {
+                        boolean mayExpire = GroupExpiry.isKafkaOnly(shard, decision, group)
+                                && !GroupExpiry.hasKeptBacklog(shard, decision, group, topic);
+                        if (mayExpire && deletes) {
+                            decision.requireSpace(Decision.RECORDS_BYTES);
+                            decision.append(new OffsetsDeleted(group, topic));
                         }
                         return mayExpire;
                     }),

@@ -12,9 +12,11 @@ import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.command.Decision;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -183,12 +185,13 @@ final class StoredGroup {
     }
 
     /**
-     * Appends the rows that have changed. If this throws, the instance must be discarded.
+     * Appends the rows that have changed, and returns the topics of their members. If this throws, the instance must be discarded.
      *
      * @param targetsMax how many members to store that have nothing new but their target. The others can wait, because
      *     a new leader computes the targets again, and only ownership keeps a partition from having two consumers.
      */
-    void store(Decision decision, int targetsMax) {
+    Set<String> store(Decision decision, int targetsMax) {
+        Set<String> topics = new HashSet<>();
         int targetCount = 0;
         machine = GroupConversion.toClassicIfDue(machine, decision.nowMs());
         var rows = new RowChanges(decision);
@@ -203,6 +206,7 @@ final class StoredGroup {
             }
             current.put(id, member);
             if (isChanged) {
+                topics.addAll(member.partitions().keySet());
                 rowBytes += rows.put(CoordinatedMembers.MEMBERS.key(name, id), MemberRows.encode(member));
             }
         }
@@ -230,6 +234,7 @@ final class StoredGroup {
         hasUnstoredTargets = targetCount > targetsMax;
         isRequested = false;
         storedState = state;
+        return topics;
     }
 
     private static boolean differsOnlyInTarget(MemberState member, MemberState before) {

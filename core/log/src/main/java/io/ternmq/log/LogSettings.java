@@ -63,9 +63,14 @@ public record LogSettings(
      * @param graceMs how long trimmed segments stay on the disk if no backups are taken; 0 never keeps them
      * @param hasScheduledBackups whether trimmed segments wait for the next scheduled backup, however late it is
      * @param erasureMs the time within which the segments of purged and deleted messages are freed
+     * @param sparesBacklogs whether {@code bytesMax} deletes only what nobody is owed, because no user has chosen it
      */
     public record RetentionPolicy(
-            long ageMs, long bytesMax, long graceMs, boolean hasScheduledBackups, long erasureMs) {
+            long ageMs, long bytesMax, long graceMs, boolean hasScheduledBackups, long erasureMs, boolean sparesBacklogs) {
+        public RetentionPolicy(long ageMs, long bytesMax, long graceMs, boolean hasScheduledBackups, long erasureMs) {
+            this(ageMs, bytesMax, graceMs, hasScheduledBackups, erasureMs, false);
+        }
+
         public RetentionPolicy(long ageMs, long bytesMax, long graceMs, boolean hasScheduledBackups) {
             this(ageMs, bytesMax, graceMs, hasScheduledBackups, 24 * HOUR_MS);
         }
@@ -79,6 +84,10 @@ public record LogSettings(
             requireRange("retention.bytesMax", bytesMax, 1, Long.MAX_VALUE);
             requireRange("retention.graceMs", graceMs, 0, Long.MAX_VALUE);
             requireRange("retention.erasureMs", erasureMs, 1, Long.MAX_VALUE);
+        }
+
+        public RetentionPolicy sparingBacklogs() {
+            return new RetentionPolicy(ageMs, bytesMax, graceMs, hasScheduledBackups, erasureMs, true);
         }
     }
 
@@ -113,7 +122,7 @@ public record LogSettings(
                 4 * MIB + 64 * KIB,
                 10 * MIB,
                 MessageRecordLayout.BODY_BYTES_MAX,
-                new RetentionPolicy(72 * HOUR_MS, Long.MAX_VALUE),
+                new RetentionPolicy(7 * 24 * HOUR_MS, Long.MAX_VALUE),
                 64L * MIB,
                 new CheckpointInterval(128L * MIB, HOUR_MS / 6),
                 64 * KIB,

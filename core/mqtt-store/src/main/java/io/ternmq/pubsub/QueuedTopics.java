@@ -2,6 +2,8 @@ package io.ternmq.pubsub;
 
 import io.ternmq.node.messaging.MqttRecords;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.retention.HeldTopics;
 import java.util.Collections;
@@ -79,13 +81,12 @@ public record QueuedTopics(
         return earliestMs;
     }
 
-    /**
-     * Returns what retention must keep.
-     *
-     * @param sinceMsMin messages from before this time are not kept
-     */
-    public HeldTopics held(long sinceMsMin) {
-        return new HeldTopics(Math.max(sinceMs, sinceMsMin), this::heldSinceMs);
+    /** Returns what retention must keep, by the state of the metadata shard. Thread-safe. */
+    public static HeldTopics held(StateTable metadata) {
+        QueuedTopics queued = HomeRows.queuedTopics(metadata);
+        boolean hasSessions = !metadata.ids(StateKind.MQTT_SESSION).isEmpty()
+                || !metadata.ids(StateKind.MQTT_PAGE).isEmpty();
+        return new HeldTopics(queued.sinceMs, queued::heldSinceMs, hasSessions);
     }
 
     private long heldSinceMs(String topic) {

@@ -1,6 +1,7 @@
 package io.ternmq.node;
 
 import io.ternmq.broker.admin.AdminExecutor;
+import io.ternmq.broker.admin.RedriveFloor;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.request.Client;
 import io.ternmq.protocol.limit.MemoryAccount;
@@ -41,6 +42,7 @@ public final class LocalShard implements ShardRef, ShardLeader, AutoCloseable {
         this.number = number;
         this.broker = broker;
         this.identity = identity;
+        broker.shard().setResolvedLetters((topic, scratch) -> RedriveFloor.of(broker.shard(), topic, scratch));
     }
 
     public int number() {

@@ -38,6 +38,7 @@ import io.ternmq.shard.record.StateChanged;
 import io.ternmq.shard.record.TopicDeleted;
 import io.ternmq.shard.record.TopicPut;
 import io.ternmq.shard.record.TransactionEnded;
+import io.ternmq.shard.retention.OverdueBacklogs;
 import io.ternmq.shard.state.OpenTransaction;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.ShardState;
@@ -94,6 +95,7 @@ final class Batch implements Decision, StagedChanges.Target {
 
     private final AtomicLong appendedMessages = new AtomicLong();
     private final DiscardCounts discards;
+    private final OverdueBacklogs backlogs;
     private final WaitingCharges charges;
     private long appendCount;
     /** Null unless the current command may append no message. */
@@ -108,6 +110,7 @@ final class Batch implements Decision, StagedChanges.Target {
     /** @param errorHandler receives unexpected exceptions (not rejections) thrown by commands, which indicate a bug */
     Batch(
             DiscardCounts discards,
+            OverdueBacklogs backlogs,
             CommitLog log,
             ShardState state,
             PendingProgress progress,
@@ -122,6 +125,7 @@ final class Batch implements Decision, StagedChanges.Target {
         this.memory = memory;
         this.featureLevel = featureLevel;
         this.discards = discards;
+        this.backlogs = backlogs;
         this.log = log;
         this.charges = new WaitingCharges(log.reader());
         this.state = state;
@@ -302,6 +306,14 @@ final class Batch implements Decision, StagedChanges.Target {
     @Override
     public void forbidMessages(Supplier<RejectedException> rejection) {
         messageRejection = rejection;
+    }
+
+    @Override
+    public void forbidMessagesIfBlocked(String topic) {
+        Supplier<RejectedException> rejection = backlogs.rejection(topic);
+        if (rejection != null) {
+            forbidMessages(rejection);
+        }
     }
 
     @Override

@@ -15,14 +15,18 @@ import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.retention.Expiry;
 import io.ternmq.shard.retention.FullDiskRoll;
 import io.ternmq.shard.retention.HeldTopics;
+import io.ternmq.shard.retention.Holds;
+import io.ternmq.shard.retention.OverdueBacklogs;
 import io.ternmq.shard.retention.PeerGroups;
 import io.ternmq.shard.retention.PrefixTrim;
+import io.ternmq.shard.retention.ResolvedLetters;
 import io.ternmq.shard.retention.SegmentCleaner;
 import io.ternmq.shard.retention.SegmentReclaimer;
 import io.ternmq.shard.retention.SpaceReclaimer;
 import io.ternmq.shard.retention.TrimByAge;
 import io.ternmq.shard.retention.legacy.LogPace;
 import io.ternmq.shard.retention.legacy.OldestFirstReclaimer;
+import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.RetentionHold;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.timer.TimedDelivery;
@@ -47,6 +51,8 @@ final class RetentionTask {
     private final ShardState state;
     private final Compaction compaction;
     private final ShardListener listener;
+    private final Holds holds;
+    private final OverdueBacklogs backlogs;
     private final ExpiredCounts expired;
     private final Expiry expiry;
     private final DiskPressure pressure;
@@ -61,6 +67,7 @@ final class RetentionTask {
     private int commandCount;
     private long reportedPosition = -1;
     private long nextMs;
+    private long nextSweepMs;
 
     /** While the holds are unknown, when to look again; otherwise 0. */
     private long holdsPollMs;
@@ -69,6 +76,7 @@ final class RetentionTask {
             LogSettings settings,
             CommitLog log,
             ShardState state,
+            PendingProgress progress,
             ClockJumps clockJumps,
             DelayedDelivery delayed,
             TimedDelivery timed,
@@ -81,11 +89,14 @@ final class RetentionTask {
         this.state = state;
         this.compaction = compaction;
         this.listener = listener;
-        this.expired = new ExpiredCounts(log.queues());
-        this.expiry = new Expiry(log, state, settings.segmentBytes(), clockJumps::agesAt, expired, compaction);
+        this.holds = new Holds(log, state, progress);
+        this.backlogs = new OverdueBacklogs(log);
+        this.expired = new ExpiredCounts(log.queues(), holds, listener::messagesExpired);
+        this.expiry = new Expiry(
+                log, state, settings.segmentBytes(), clockJumps::agesAt, holds, backlogs, expired, compaction);
         this.pressure = new DiskPressure(log, settings, shardCount, nowMs);
         var segments = new SegmentCleaner(log, state, settings, pressure, expiry, compaction, halfMessagesFrom);
-        var byAge = new TrimByAge(log, state, clockJumps::agesAt, delayed, timed, compaction, expiry, expired);
+        var byAge = new TrimByAge(log, state, clockJumps::agesAt, delayed, timed, compaction, expiry);
         var trim = new PrefixTrim(log, List.of(timed, halfMessagesFrom.apply(0)), compaction, pressure);
         this.newestReclaimer = new SegmentReclaimer(
                 segments, new FullDiskRoll(log, settings.segmentBytes()), byAge, trim, expiry, compaction);
@@ -124,8 +135,18 @@ final class RetentionTask {
     }
 
     /** Thread-safe. */
-    void setHolds(LongFunction<HeldTopics> holds) {
-        expiry.setHolds(holds);
+    void setHolds(LongFunction<HeldTopics> ofSessions) {
+        expiry.setSessionHolds(ofSessions);
+    }
+
+    /** Thread-safe. */
+    void setResolvedLetters(ResolvedLetters letters) {
+        expiry.setResolvedLetters(letters);
+    }
+
+    /** Thread-safe. */
+    OverdueBacklogs backlogs() {
+        return backlogs;
     }
 
     /** Thread-safe. */
@@ -203,7 +224,15 @@ final class RetentionTask {
             cleaner.postpone(expiry.nextMs());
         }
         prompt.runForIndex(nowMs, counting);
+        sweepHolds(nowMs, counting);
         return commandCount;
+    }
+
+    private void sweepHolds(long nowMs, Consumer<Command> executor) {
+        if (nowMs >= nextSweepMs && !reclaimer.isBusy()) {
+            nextSweepMs = nowMs + INTERVAL_MS;
+            holds.sweep(executor);
+        }
     }
 
     /**

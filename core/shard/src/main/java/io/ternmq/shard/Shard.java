@@ -3,6 +3,7 @@ package io.ternmq.shard;
 import io.ternmq.admin.common.DiscardCounts;
 import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.admin.problem.RetentionRules.OverdueBacklog;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogPin;
 import io.ternmq.log.LogReader;
@@ -28,12 +29,17 @@ import io.ternmq.shard.claim.QueueClaims;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.dedup.ProducerSequences;
 import io.ternmq.shard.dedup.RetriedSends;
 import io.ternmq.shard.lease.Leases;
 import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.retention.HeldTopics;
 import io.ternmq.shard.retention.PeerGroups;
+import io.ternmq.shard.retention.ResolvedLetters;
+import io.ternmq.shard.state.FirstReads;
+import io.ternmq.shard.state.StoredRetention;
 import io.ternmq.shard.tail.LogTail;
 import io.ternmq.shard.tail.QueueWatch;
 import io.ternmq.shard.tail.TailCursor;
@@ -43,7 +49,9 @@ import io.ternmq.shard.transaction.Transactions;
 import io.ternmq.shard.upgrade.Upgrade;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -165,6 +173,15 @@ public final class Shard implements AutoCloseable {
         transactions().setUndecidedMax(settings.transactions().undecidedMax());
     }
 
+    /** Stores the configured retention time with the data, for the processes that lack the setting. Thread-safe. */
+    public void storeRetention(long timeMs) {
+        if (!StoredRetention.timeMs(catalog.table()).equals(OptionalLong.of(timeMs))) {
+            // If this fails, for example on a full disk, the next start stores it.
+            boolean unused =
+                    submit(StateCommands.put(StoredRetention.TIME_MS, Long.toString(timeMs), Outcome.ignored()));
+        }
+    }
+
     /** Makes retention respect the groups of other shards. Call before {@link #start}. */
     public void setPeerGroups(PeerGroups peers) {
         loop.setPeerGroups(peers);
@@ -176,6 +193,11 @@ public final class Shard implements AutoCloseable {
      */
     public void setHolds(LongFunction<HeldTopics> holds) {
         loop.setHolds(holds);
+    }
+
+    /** Lets retention delete the dead letters that were retried or redriven. Until then, it keeps all. Thread-safe. */
+    public void setResolvedLetters(ResolvedLetters letters) {
+        loop.setResolvedLetters(letters);
     }
 
     /** Keeps the audit log within these limits, if the time is longer than the log's. Call before {@link #start}. */
@@ -382,6 +404,16 @@ public final class Shard implements AutoCloseable {
     /** Returns how many messages retention has deleted unconsumed since the shard was opened. Thread-safe. */
     public Map<ExpiredCounts.Pair, Long> expired() {
         return loop.expired();
+    }
+
+    /** Returns the backlogs that retention keeps beyond its time, as of its last pass. Thread-safe. */
+    public List<OverdueBacklog> overdue() {
+        return loop.overdue();
+    }
+
+    /** Returns where reads by offset are reported. Thread-safe. */
+    public FirstReads firstReads() {
+        return loop.firstReads();
     }
 
     /** Returns the counts to which everything adds that discards this shard's messages. Thread-safe. */

@@ -1,7 +1,9 @@
 package io.ternmq.shard;
 
+import io.ternmq.admin.problem.RetentionRules.Loss;
 import io.ternmq.log.fault.LogListener;
 import io.ternmq.protocol.upgrade.FeatureLevel;
+import java.util.List;
 
 /**
  * Receives shard events. Called on the shard thread unless stated otherwise; must return quickly and must not throw.
@@ -32,6 +34,9 @@ public interface ShardListener extends LogListener {
      * {@link io.ternmq.protocol.naming.Names#UNDELIVERED_TOPIC}, or skipped if it cannot be copied either.
      */
     default void delayedMessageUndelivered(String topic, boolean isKept) {}
+
+    /** A retention limit has deleted messages that groups had not consumed. */
+    default void messagesExpired(List<Loss> losses) {}
 
     /** A pending half message is no longer readable and will never be delivered. */
     default void halfMessageLost(long position, String producerGroup) {}

@@ -4,6 +4,7 @@ import io.ternmq.admin.common.DiscardCounts;
 import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.admin.problem.Limits;
+import io.ternmq.admin.problem.RetentionRules.OverdueBacklog;
 import io.ternmq.log.CommitLog;
 import io.ternmq.protocol.access.Quotas;
 import io.ternmq.protocol.attribute.TopicRetention;
@@ -30,6 +31,8 @@ import io.ternmq.shard.participant.AbortedSweep;
 import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.retention.HeldTopics;
 import io.ternmq.shard.retention.PeerGroups;
+import io.ternmq.shard.retention.ResolvedLetters;
+import io.ternmq.shard.state.FirstReads;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.tail.QueueWatch;
@@ -185,6 +188,7 @@ final class ShardLoop {
                 settings.log(),
                 log,
                 state,
+                progress,
                 clockJumps,
                 delayed,
                 timed,
@@ -208,6 +212,7 @@ final class ShardLoop {
                 new PartitionEpochs(log, state, clock, !syncFlush && !opened.isReplicated() && log.isPersistent());
         this.batch = new Batch(
                 discards,
+                retentionTask.backlogs(),
                 log,
                 state,
                 progress,
@@ -380,6 +385,18 @@ final class ShardLoop {
 
     long deadBytes() {
         return retentionTask.deadBytes();
+    }
+
+    List<OverdueBacklog> overdue() {
+        return retentionTask.backlogs().list();
+    }
+
+    FirstReads firstReads() {
+        return progress.firstReads();
+    }
+
+    void setResolvedLetters(ResolvedLetters letters) {
+        retentionTask.setResolvedLetters(letters);
     }
 
     void setHolds(LongFunction<HeldTopics> holds) {

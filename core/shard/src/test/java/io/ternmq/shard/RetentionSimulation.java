@@ -302,16 +302,16 @@ final class RetentionSimulation {
             long laterBytes = queue.acknowledged.headMap(0L).values().stream()
                     .mapToLong(Stored::size)
                     .sum();
-            long consumed = policy.untilConsumed()
-                    ? queue.committed.values().stream().min(Long::compare).orElse(0L)
-                    : 0;
+            long consumed = queue.committed.values().stream().min(Long::compare).orElse(0L);
             for (var each : queue.acknowledged
                     .tailMap(queue.mayGoBefore, true)
                     .descendingMap()
                     .entrySet()) {
-                if (shard.clock.time() - each.getValue().storedMs() > policy.timeMsOr(SERVER_MS)
+                long ageMs = shard.clock.time() - each.getValue().storedMs();
+                boolean isDue = policy.untilConsumed() || (policy.timeMs() == TopicRetention.DEFAULT && ageMs > SERVER_MS);
+                if (ageMs > policy.timeMsOr(TopicRetention.UNLIMITED)
                         || laterBytes >= policy.bytes()
-                        || each.getKey() < consumed) {
+                        || (isDue && each.getKey() < consumed)) {
                     queue.mayGoBefore = each.getKey() + 1;
                     break;
                 }

@@ -119,30 +119,6 @@ class TopicRetentionTest {
     }
 
     @Test
-    void anUnconsumedRetryIsKeptAsLongAsTheTopicsOfItsGroupKeepMessages() {
-        String retries = Names.retryTopic("billing");
-        String time = 10 * RetentionSimulation.SERVER_MS + "ms";
-        shard.ask(ShardFixture.put("orders", 1, Map.of("retention.time", time)));
-        shard.topic("plain", 1);
-        shard.topic(retries, 1);
-        shard.send(retries, "consumed");
-        shard.send(retries, "unconsumed");
-        commit("billing", "orders", 0);
-        commit("billing", retries, 1);
-
-        for (int i = 0; i < 8; i++) {
-            fill("plain", 100);
-            shard.run(RetentionSimulation.SERVER_MS / 2);
-        }
-        shard.restart();
-        shard.run(MINUTE_MS);
-        assertThat(shard.read(retries)).containsExactly("unconsumed");
-
-        shard.run(7 * RetentionSimulation.SERVER_MS);
-        assertThat(shard.read(retries)).isEmpty();
-    }
-
-    @Test
     void aLogWithoutTheAttributesGetsNoNewRecordsAndKeepsItsLastSegment() {
         shard.topic("plain", 1);
         fill("plain", 3);
@@ -155,9 +131,9 @@ class TopicRetentionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'', false", "10m, false", "10m, true"})
-    void anOrderedMessageOutlivesTheRetentionTimeWhileItIsRetried(String retention, boolean isAbandoned) {
-        shard.ask(ShardFixture.put("orders", 1, retention.isEmpty() ? Map.of() : Map.of("retention.time", retention)));
+    @ValueSource(booleans = {false, true})
+    void anOrderedMessageOutlivesItsTopicsTimeWhileItIsRetried(boolean isAbandoned) {
+        shard.ask(ShardFixture.put("orders", 1, Map.of("retention.time", "10m")));
         shard.topic("plain", 1);
         List.of("done", "failing", "behind").forEach(body -> shard.send("orders", body));
         shard.work();
@@ -188,7 +164,7 @@ class TopicRetentionTest {
     void aHeldTopicOutlivesItsSegmentsAndExpiresOnceItIsReleased() {
         shard.topic("commands", 1);
         shard.topic("plain", 1);
-        shard.shard().setHolds(nowMs -> new HeldTopics(0, topic -> topic.equals("commands") ? 0 : Long.MAX_VALUE));
+        shard.shard().setHolds(nowMs -> new HeldTopics(0, topic -> topic.equals("commands") ? 0 : Long.MAX_VALUE, true));
         fill("commands", 3);
 
         for (int i = 0; i < 6; i++) {
@@ -242,7 +218,8 @@ class TopicRetentionTest {
     }
 
     @Test
-    void countsWhatTheServersRetentionDeletesUnconsumed() {
+    void countsWhatTheServersSizeLimitDeletesUnconsumed() {
+        shard.log().setRetention(new LogSettings.RetentionPolicy(HOUR_MS, 150_000));
         shard.topic("plain", 1);
         commit("billing", "plain", 0);
         for (int i = 0; i < 6; i++) {
@@ -254,6 +231,22 @@ class TopicRetentionTest {
                 .isEqualTo(Map.of(
                         new ExpiredCounts.Pair("billing", "plain"),
                         360L - shard.read("plain").size()));
+    }
+
+    @Test
+    void aSizeLimitThatNoUserHasChosenDeletesOnlyWhatNobodyIsOwed() {
+        shard.log().setRetention(new LogSettings.RetentionPolicy(100 * HOUR_MS, 150_000).sparingBacklogs());
+        shard.topic("plain", 1);
+        shard.topic("orders", 1);
+        commit("billing", "orders", 0);
+        fill("orders", 20);
+        for (int i = 0; i < 6; i++) {
+            fill("plain", 60);
+            shard.run(HOUR_MS / 2);
+        }
+
+        assertThat(shard.read("orders")).hasSize(20);
+        assertThat(shard.read("plain")).hasSizeLessThan(200);
     }
 
     @Test
@@ -366,11 +359,11 @@ class TopicRetentionTest {
         assertThat(shard.read("short")).isEmpty();
         shard.shard().setPeerGroups(known -> CompletableFuture.failedFuture(new IllegalStateException("no leader")));
         shard.run(MINUTE_MS);
-        shard.shard().setPeerGroups(known -> CompletableFuture.completedFuture(Set.of("jobs")));
+        shard.shard().setPeerGroups(known -> CompletableFuture.completedFuture(Map.of("jobs", "")));
         shard.run(MINUTE_MS);
         assertThat(shard.read("jobs")).hasSize(5);
 
-        shard.shard().setPeerGroups(known -> CompletableFuture.completedFuture(Set.of()));
+        shard.shard().setPeerGroups(known -> CompletableFuture.completedFuture(Map.of()));
         shard.run(MINUTE_MS);
 
         assertThat(shard.read("jobs")).isEmpty();

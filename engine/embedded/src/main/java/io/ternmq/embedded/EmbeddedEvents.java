@@ -1,5 +1,6 @@
 package io.ternmq.embedded;
 
+import io.ternmq.admin.problem.RetentionRules;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.log.DataFormat;
 import io.ternmq.protocol.naming.Names;
@@ -10,6 +11,7 @@ import io.ternmq.spi.Address;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,6 +100,11 @@ final class EmbeddedEvents implements ShardListener {
                         + "data is extended by the same amount",
                 Duration.ofMillis(unseenMs),
                 address);
+    }
+
+    @Override
+    public void messagesExpired(List<RetentionRules.Loss> losses) {
+        LOG.warn("Messages of '{}' were lost: {}", address, RetentionRules.logLine(losses));
     }
 
     @Override

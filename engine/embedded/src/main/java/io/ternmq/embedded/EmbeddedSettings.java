@@ -20,9 +20,11 @@ import org.slf4j.LoggerFactory;
  *     {@code async} (the default for {@code mem:}) periodically
  * @param partitions {@code partitions}: for auto-created topics, 1 to 1,024; 4 by default
  * @param segmentBytes {@code segment.size}: the size of a log segment
- * @param retention {@code retention.time}: how long messages are retained, such as {@code 72h}
+ * @param retention {@code retention.time}: the minimum time for which messages are retained, such as {@code 7d}
+ * @param isRetentionSet whether that time was given. Otherwise the one that is stored with the data applies
  * @param retentionBytes {@code retention.size}: the maximum retained size; 0 for no limit; by default half the memory
  *     for {@code mem:}
+ * @param isSizeSet whether that size was given. Otherwise it deletes only what nobody is owed
  * @param reserveBytes space reserved for the queue's internal records
  * @param checkpointBytes the bytes written between checkpoints; data before the last two checkpoints may be deleted
  * @param memoryBytes {@code memory}: the capacity of a {@code mem:} queue, 16 MiB to 1 TiB
@@ -39,7 +41,9 @@ record EmbeddedSettings(
         int partitions,
         int segmentBytes,
         Duration retention,
+        boolean isRetentionSet,
         long retentionBytes,
+        boolean isSizeSet,
         long reserveBytes,
         long checkpointBytes,
         long memoryBytes,
@@ -70,7 +74,7 @@ record EmbeddedSettings(
             "backup.rate",
             "backup.grace");
     private static final int PARTITIONS = 4;
-    private static final Duration RETENTION = Duration.ofDays(3);
+    private static final Duration RETENTION = Duration.ofDays(7);
     private static final Duration GRACE = Duration.ofHours(1);
     private static final Duration TRANSACTION_TIMEOUT = Duration.ofSeconds(6);
     private static final int MEMORY_SEGMENT_BYTES = 4 << 20;
@@ -112,7 +116,9 @@ record EmbeddedSettings(
                         1 << 20,
                         1 << 30),
                 retention,
+                settings.containsKey("retention.time"),
                 number(settings, "retention.size", inMemory ? memoryBytes / 2 : 0, 0, Long.MAX_VALUE),
+                settings.containsKey("retention.size"),
                 inMemory ? Math.min(log.reserveBytes(), memoryPart) : log.reserveBytes(),
                 inMemory ? memoryPart / CHECKPOINTS_PER_PART : log.checkpoint().bytes(),
                 memoryBytes,
@@ -128,16 +134,21 @@ record EmbeddedSettings(
     }
 
     ShardSettings shard() {
+        return shard(retention.toMillis());
+    }
+
+    ShardSettings shard(long retentionMs) {
         LogSettings log = LogSettings.defaults();
         boolean isSync = flush == Flush.SYNC;
         LogSettings.RetentionPolicy retentionPolicy = new LogSettings.RetentionPolicy(
-                retention.toMillis(),
+                retentionMs,
                 retentionBytes == 0 ? Long.MAX_VALUE : retentionBytes,
                 grace.toMillis(),
                 backups.intervalMs() > 0);
         LogSettings sized = log.withSizes(
                         segmentBytes, isSync ? Math.min(log.zeroFillAheadBytes(), segmentBytes) : 0, log.entryBytes())
-                .withSpace(retentionPolicy, reserveBytes)
+                .withSpace(
+                        isSizeSet || retentionBytes == 0 ? retentionPolicy : retentionPolicy.sparingBacklogs(), reserveBytes)
                 .withCheckpoint(new LogSettings.CheckpointInterval(
                         checkpointBytes, log.checkpoint().ms()));
         ShardSettings shard = ShardSettings.of(sized, flush);

@@ -4,17 +4,18 @@ import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.SettingAdmin;
 import io.ternmq.admin.SettingAdmin.SettingView;
 import io.ternmq.admin.problem.ProblemKind;
+import io.ternmq.admin.text.DurationText;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
-import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
-import io.ternmq.protocol.state.StateType;
+import io.ternmq.shard.state.StoredRetention;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,14 +31,15 @@ public final class LiveSettings {
     /** How often a cluster node looks for changes in its copy of the metadata shard. */
     private static final long POLL_MS = 500;
 
-    /** The text of each changed setting, as in a configuration file. */
-    private static final StateType<String> STORED = StateType.of(StateKind.LIVE_SETTING, String.class);
+    /** The source of a retention time that is stored with the data. */
+    private static final String DATA = "an earlier configuration, stored with the data";
 
     private final boolean hasLog;
     private final List<Consumer<LiveLimits>> listeners = new ArrayList<>();
     private ServerConfig configured;
     private volatile @Nullable RegistrySettings registry;
     private Map<Setting<?>, String> stored = Map.of();
+    private OptionalLong storedRetentionMs = OptionalLong.empty();
     private boolean isLoaded;
     private volatile ServerConfig current;
     private volatile LiveLimits limits;
@@ -57,7 +59,7 @@ public final class LiveSettings {
     }
 
     static StateKey<String> storedKey(Setting<?> setting) {
-        return STORED.key(setting.key());
+        return StoredRetention.SETTINGS.key(setting.key());
     }
 
     public ServerConfig current() {
@@ -127,8 +129,10 @@ public final class LiveSettings {
         for (Setting<?> setting : ServerSetting.live()) {
             found.compute(setting, (same, absent) -> table.get(storedKey(setting)));
         }
-        if (!isLoaded || !found.equals(stored)) {
+        OptionalLong retentionMs = StoredRetention.timeMs(table);
+        if (!isLoaded || !found.equals(stored) || !retentionMs.equals(storedRetentionMs)) {
             stored = found;
+            storedRetentionMs = retentionMs;
             update(true);
         }
     }
@@ -159,9 +163,28 @@ public final class LiveSettings {
         update(isLoaded);
     }
 
+    /** Returns the configured retention time; empty if none is set, or it probably lacks a unit. */
+    public synchronized OptionalLong retentionToStore() {
+        Setting<Long> time = ServerSetting.RETENTION_TIME;
+        return configured.isSet(time) && configured.warning(time).isEmpty()
+                ? OptionalLong.of(configured.get(time))
+                : OptionalLong.empty();
+    }
+
+    private ServerConfig withStoredRetention(ServerConfig config) {
+        Setting<Long> time = ServerSetting.RETENTION_TIME;
+        if (config.isSet(time) || storedRetentionMs.isEmpty()) {
+            return config;
+        }
+        // An embedded queue accepts a wider range.
+        long timeMs = Math.max(1_000, Math.min(storedRetentionMs.getAsLong(), ServerSetting.TEN_YEARS_MS));
+        String text = time.type().portable(DurationText.format(timeMs));
+        return config.withValuesOf(new SettingsReader().value(time, text, DATA).settings(), List.of(time));
+    }
+
     private void update(boolean isNowLoaded) {
         ServerConfig before = current;
-        ServerConfig after = configured;
+        ServerConfig after = withStoredRetention(configured);
         for (Map.Entry<Setting<?>, String> entry : stored.entrySet()) {
             try {
                 String text = entry.getKey().type().portable(entry.getValue());

@@ -853,14 +853,14 @@ public final class ServerSetting {
     public static final Setting<Long> RETENTION_TIME = define(
             "log.retention-time",
             Quantity.time(SECOND_MS, TEN_YEARS_MS),
-            "72h",
-            "Messages older than this are deleted, one whole segment at a time, unless their topic has its own time.");
+            "7d",
+            "Messages older than this are deleted once every group of their topic has consumed them, unless the topic has its own time. A configured value is stored with the data.");
 
     public static final Setting<Long> RETENTION_SIZE = define(
             "log.retention-size",
             Quantity.bytes(MIB, 1_024 * TIB).orZeroFor("no limit"),
             "0",
-            "While the log is larger than this, the oldest messages are deleted, one whole segment at a time. Topics with their own retention do not count.");
+            "While the log is larger than this, the oldest messages are deleted, consumed or not. Topics with their own retention do not count.");
 
     public static final Setting<Long> SEGMENT_SIZE =
             define("log.segment-size", Quantity.bytes(64 * KIB, GIB), "256MiB", "Size of each log segment file.");

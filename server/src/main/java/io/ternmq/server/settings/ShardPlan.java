@@ -28,7 +28,6 @@ public record ShardPlan(
         boolean isGrpcEnabled,
         GrpcSettings grpc,
         @Nullable MqttSettings mqtt,
-        long mqttSessionExpiryMsMax,
         TopicRetention audit) {
 
     /** @throws SettingException if a setting refers to a file or address that is missing or unusable */
@@ -44,7 +43,6 @@ public record ShardPlan(
                 config.get(ServerSetting.GRPC_ENABLED),
                 EngineSettings.grpc(config),
                 config.get(ServerSetting.MQTT_ENABLED) ? EngineSettings.mqtt(config, remoting.tls()) : null,
-                config.get(ServerSetting.MQTT_SESSION_EXPIRY_MAX),
                 EngineSettings.audit(config));
     }
 

@@ -2,14 +2,12 @@ package io.ternmq.server.wiring;
 
 import io.ternmq.broker.admin.MetadataReplicator;
 import io.ternmq.node.ShardHandle;
-import io.ternmq.pubsub.HomeRows;
 import io.ternmq.pubsub.QueuedTopics;
 import io.ternmq.server.settings.LiveSettings;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.retention.HeldTopics;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tells a shard's retention what the metadata shard needs it to keep. The metadata shard stores the queues of MQTT
@@ -22,14 +20,12 @@ final class MetadataHolds implements LongFunction<HeldTopics> {
 
     private final ShardHandle metadata;
     private final LiveSettings settings;
-    private final long sessionExpiryMsMax;
-    private volatile @Nullable QueuedTopics queued;
+    private volatile HeldTopics held = HeldTopics.UNKNOWN;
     private long staleCount;
 
-    MetadataHolds(ShardHandle metadata, LiveSettings settings, long sessionExpiryMsMax) {
+    MetadataHolds(ShardHandle metadata, LiveSettings settings) {
         this.metadata = metadata;
         this.settings = settings;
-        this.sessionExpiryMsMax = sessionExpiryMsMax;
     }
 
     /**
@@ -39,9 +35,9 @@ final class MetadataHolds implements LongFunction<HeldTopics> {
      * @param knowsAllShards retention asks the other shards for their consumer groups, so it must know them all
      */
     static LongFunction<HeldTopics> ofMetadataShard(
-            Catalog own, BooleanSupplier knowsAllShards, long sessionExpiryMsMax) {
+            Catalog own, BooleanSupplier knowsAllShards) {
         return nowMs -> knowsAllShards.getAsBoolean()
-                ? HomeRows.queuedTopics(own.table()).held(nowMs - sessionExpiryMsMax)
+                ? QueuedTopics.held(own.table())
                 : HeldTopics.UNKNOWN;
     }
 
@@ -52,16 +48,15 @@ final class MetadataHolds implements LongFunction<HeldTopics> {
         copyTopics.run();
         if (isCurrent) {
             settings.refresh(metadata);
-            queued = HomeRows.queuedTopics(metadata.catalog().table());
+            held = QueuedTopics.held(metadata.catalog().table());
             staleCount = 0;
         } else if (++staleCount > STALE_UPDATES_MAX) {
-            queued = null;
+            held = HeldTopics.UNKNOWN;
         }
     }
 
     @Override
     public HeldTopics apply(long nowMs) {
-        QueuedTopics known = queued;
-        return known == null ? HeldTopics.UNKNOWN : known.held(nowMs - sessionExpiryMsMax);
+        return held;
     }
 }

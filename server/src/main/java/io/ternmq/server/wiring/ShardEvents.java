@@ -1,5 +1,6 @@
 package io.ternmq.server.wiring;
 
+import io.ternmq.admin.problem.RetentionRules;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.log.DataFormat;
 import io.ternmq.protocol.naming.Names;
@@ -8,6 +9,7 @@ import io.ternmq.shard.ShardListener;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -184,6 +186,11 @@ public final class ShardEvents implements ShardListener {
                 "The log exceeds its retention limits: most of the {} excess bytes are pending scheduled "
                         + "messages, so no space is freed until more of them are delivered",
                 bytes);
+    }
+
+    @Override
+    public void messagesExpired(List<RetentionRules.Loss> losses) {
+        LOG.warn("Messages were lost: {}", RetentionRules.logLine(losses));
     }
 
     @Override

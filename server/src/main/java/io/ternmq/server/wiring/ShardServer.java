@@ -74,15 +74,18 @@ public final class ShardServer implements AutoCloseable {
                             new PermitTransport(runtime.node(), shard, plan.number(), cluster.knowsAllShards()),
                             shard.catalog().groups());
             // The holds apply even if this shard or node does not serve MQTT, because the stored sessions remain.
-            long expiryMs = plan.mqttSessionExpiryMsMax();
-            var holds = new MetadataHolds(runtime.node().router().metadata(), settings, expiryMs);
+            var holds = new MetadataHolds(runtime.node().router().metadata(), settings);
             shard.setHolds(new DoubtfulRetention(
                     settings,
                     cluster.first() == null
-                            ? MetadataHolds.ofMetadataShard(shard.catalog(), cluster.knowsAllShards(), expiryMs)
+                            ? MetadataHolds.ofMetadataShard(shard.catalog(), cluster.knowsAllShards())
                             : holds));
             shard.setAuditRetention(plan.audit());
             shard.start();
+            if (cluster.first() == null) {
+                closers.push(settings.subscribe(limits -> settings.retentionToStore()
+                        .ifPresent(shard::storeRetention)));
+            }
             Broker broker = runtime.newBroker(shard, replies);
             closers.push(broker::close);
             runtime.services().fenceCheck().run(plan.number(), broker);

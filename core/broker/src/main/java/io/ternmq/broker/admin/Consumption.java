@@ -8,12 +8,15 @@ import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.StateCommand;
+import io.ternmq.shard.state.GroupRows;
 import io.ternmq.shard.state.PendingProgress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -91,18 +94,18 @@ public final class Consumption {
         return groups;
     }
 
-    /** Given the expected groups of each topic, returns the topics in which any other group has committed offsets. */
-    public Set<String> topicsWithOtherGroups(Map<String, Set<String>> groupsByTopic) {
-        return shard.progress(progress -> {
-            Set<String> topics = new TreeSet<>();
-            progress.forEach((group, topic) -> {
+    /** Given the expected groups of each topic, returns, by topic, another group that holds it. */
+    public Map<String, String> otherGroups(Map<String, Set<String>> groupsByTopic) {
+        return shard.execute(outcome -> StateCommand.read(outcome, decision -> {
+            Map<String, String> others = new TreeMap<>();
+            GroupRows.forEachConsumed(decision.progress(), decision.state().table(), (group, topic) -> {
                 Set<String> known = groupsByTopic.get(topic);
-                if (known != null && !known.contains(group)) {
-                    topics.add(topic);
+                if (known != null && !known.contains(group) && Names.isConsumerGroup(group)) {
+                    others.put(topic, group);
                 }
             });
-            return topics;
-        });
+            return others;
+        }));
     }
 
     /** Returns the store time of the message at the offset in epoch milliseconds, or {@link StoreTimes#NONE}. */

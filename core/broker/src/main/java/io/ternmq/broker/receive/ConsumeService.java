@@ -14,6 +14,7 @@ import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.RecordSink;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.Unfinished;
 import io.ternmq.protocol.receive.OffsetReadResult;
 import io.ternmq.protocol.receive.ReceiveCollector;
@@ -86,6 +87,7 @@ public final class ConsumeService {
                     ? null
                     : broker.queueOwnership().claim(request.group(), request.topic(), request.queueId(), member);
             commit(client, request, claim);
+            reportRead(request, topic.queueNo(request.queueId()));
             job = new ReadJob(
                     this,
                     client,
@@ -101,6 +103,13 @@ public final class ConsumeService {
             return;
         }
         job.start();
+    }
+
+    private void reportRead(OffsetReadRequest request, int queueNo) {
+        if (!request.group().equals(Names.MQTT_GROUP)) {
+            boolean isAtFirst = request.offset() <= broker.shard().queues().minOffset(queueNo);
+            broker.shard().firstReads().onRead(queueNo, isAtFirst, broker.timeMs());
+        }
     }
 
     private ConsumeLimiter limiter(GroupConfig group, Client client) {

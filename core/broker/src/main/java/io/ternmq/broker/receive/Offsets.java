@@ -17,6 +17,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AwaitedTopics;
+import io.ternmq.shard.command.LateStarts;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
@@ -103,8 +104,8 @@ public final class Offsets {
     public void committed(Client client, String group, String topic, int queueId, Callback<Long> callback) {
         client.principal().requireViewGroup(group);
         client.submit(
-                StateCommands.readProgress(
-                        progress -> progress.get(group, topic, queueId), new LoopCallback<>(client, callback)),
+                StateCommand.read(
+                        new LoopCallback<>(client, callback), d -> LateStarts.askForOffset(d, group, topic, queueId)),
                 callback);
     }
 

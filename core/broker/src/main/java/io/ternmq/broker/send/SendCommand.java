@@ -207,6 +207,7 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
             markUnknown("a later attempt has stored this message, and it was cancelled");
             return false;
         }
+        decision.forbidMessagesIfBlocked(request.topic().name());
         if (noSpace != null) {
             decision.forbidMessages(noSpace);
         }

@@ -411,6 +411,11 @@ public final class Principal {
         }
     }
 
+    /** Returns whether the caller may consume the topic as a member of the group. */
+    public boolean mayReceive(String topic, String group) {
+        return mayUseAll || (mayReceive(group) && mayUse(Right.RECEIVE, topic));
+    }
+
     /** Returns whether the caller may read the topic without a consumer group. */
     public boolean mayReceiveWithoutGroup(String topic) {
         return mayUseAll || mayRead() || mayUse(Right.RECEIVE, topic);

@@ -137,6 +137,11 @@ public final class Names {
         return SYSTEM_GROUPS.contains(group);
     }
 
+    /** Returns whether the group's offsets stand for consumption, unlike those of the server's and the tools' groups. */
+    public static boolean isConsumerGroup(String group) {
+        return !isSystemGroup(group) && !group.equals(MQTT_GROUP);
+    }
+
     /** Returns whether only the broker may write to the topic. */
     public static boolean isWrittenByBroker(String topic) {
         return WRITTEN_BY_BROKER.contains(topic);

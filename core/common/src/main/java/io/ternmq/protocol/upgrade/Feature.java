@@ -93,7 +93,10 @@ public enum Feature {
     /** A delayed or half message, or a schedule, names the quota that it counts against. */
     PAYERS(FeatureLevel.V0_5),
     /** A site has an id, a standby can follow it, and the standby's promotion fences it. */
-    STANDBY(FeatureLevel.V0_5);
+    STANDBY(FeatureLevel.V0_5),
+
+    /** Subscriptions without offsets, starts behind the first message and recent losses are stored for retention. */
+    RETENTION_HOLDS(FeatureLevel.V0_6);
 
     private final FeatureLevel firstLevel;
 

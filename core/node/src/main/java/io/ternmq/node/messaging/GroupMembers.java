@@ -8,6 +8,7 @@ import io.ternmq.broker.core.ConsumerRules;
 import io.ternmq.broker.core.GroupAutoCreator;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.ConsumerJoin;
+import io.ternmq.broker.member.JoinResult;
 import io.ternmq.broker.member.MemberMemory;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.member.QueueLocks;
@@ -24,6 +25,8 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.Outcome;
+import io.ternmq.shard.command.Subscriptions;
 import io.ternmq.shard.delay.DelayLevels;
 import java.util.Collection;
 import java.util.List;
@@ -102,9 +105,17 @@ public final class GroupMembers {
             return false;
         }
         boolean notifies = config.notifyMembers() && kind.sharing() == ConsumerKind.Sharing.CLUSTERING;
-        return membership
-                .joinConsumers(member, new ConsumerJoin(group, kind, subscriptions, abridged, fingerprint, notifies))
-                .wantsSubscriptions();
+        JoinResult joined = membership.joinConsumers(
+                member, new ConsumerJoin(group, kind, subscriptions, abridged, fingerprint, notifies));
+        if (joined.changed() && kind.sharing() == ConsumerKind.Sharing.CLUSTERING) {
+            List<String> topics =
+                    subscriptions.stream().map(TopicSubscription::topic).toList();
+            // If the shard is too busy, the group holds its topics from its first commit on.
+            boolean unused = broker.shard()
+                    .submit(Subscriptions.command(
+                            group, Subscriptions.permitted(member.principal(), group, topics), Outcome.ignored()));
+        }
+        return joined.wantsSubscriptions();
     }
 
     /** Adds a consumer to a group in clustering mode. The consumer either reads by offset or receives by lease. */

@@ -191,6 +191,9 @@ public interface Decision {
     /** Makes the current command fail, without any effect, if it later appends a message. */
     void forbidMessages(Supplier<RejectedException> rejection);
 
+    /** Calls {@link #forbidMessages} if the topic rejects sends, because its overdue backlog takes too much space. */
+    void forbidMessagesIfBlocked(String topic);
+
     /** Counts acknowledged messages that the command discards, unless it throws. Ignores a count below 1. */
     void discarded(DiscardReason reason, long count);
 

@@ -15,6 +15,7 @@ import io.ternmq.shard.catalog.GroupRates;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.catalog.TopicTemplate;
+import io.ternmq.shard.command.LateStarts.FirstOffset;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.HalfMessage;
@@ -43,9 +44,9 @@ import org.jspecify.annotations.Nullable;
 /** Factories for commands that read or change topics, groups, offsets and settings. Thread-safe. */
 public final class StateCommands {
     /**
-     * The maximum bytes, without names, of one offset and of the record that deletes its queue's leases.
+     * The maximum bytes, without names, of one offset and of the records about its queue's leases and start.
      */
-    private static final int OFFSET_BYTES = 128;
+    private static final int OFFSET_BYTES = 128 + LateStarts.ROW_BYTES;
 
     private StateCommands() {}
 
@@ -191,8 +192,9 @@ public final class StateCommands {
         return StateCommand.write(outcome, d -> {
             checkPending(d, offset);
             if (d.progress().isLeased(offset) || isStart(d, offset)) {
-                seek(d, List.of(offset));
+                seek(d, List.of(offset), FirstOffset.COMMIT);
             } else {
+                onBuffered(d, offset);
                 d.progress().seek(offset);
             }
             return offset;
@@ -207,12 +209,19 @@ public final class StateCommands {
         return StateCommand.write(outcome, d -> {
             checkPending(d, offset);
             if (isStart(d, offset)) {
-                seek(d, List.of(offset));
+                seek(d, List.of(offset), FirstOffset.COMMIT);
             } else {
+                onBuffered(d, offset);
                 d.progress().report(offset);
             }
             return offset;
         });
+    }
+
+    private static void onBuffered(Decision decision, CommittedOffset offset) {
+        if (decision.state().table().count(LateStarts.TYPE) > 0 && decision.hasSpace(Decision.RECORDS_BYTES)) {
+            LateStarts.onOffsets(decision, List.of(offset), FirstOffset.COMMIT);
+        }
     }
 
     /**
@@ -228,16 +237,16 @@ public final class StateCommands {
     /** Resets consumer offsets on an operator's request. Durable on completion. */
     public static Command resetOffsets(List<CommittedOffset> offsets, Outcome<List<CommittedOffset>> outcome) {
         return StateCommand.write(outcome, d -> {
-            resetOffsets(d, offsets);
+            resetOffsets(d, offsets, FirstOffset.SKIP);
             return offsets;
         });
     }
 
     /** Stores offsets as part of another command, and ends the leases on their queues. */
-    public static void resetOffsets(Decision decision, List<CommittedOffset> offsets) {
+    public static void resetOffsets(Decision decision, List<CommittedOffset> offsets, FirstOffset meaning) {
         offsets.forEach(offset -> checkOffset(decision, offset));
         admitOffsets(decision, offsets);
-        seek(decision, offsets);
+        seek(decision, offsets, meaning);
     }
 
     /** Deletes a group's offsets in some queues of a topic, as part of another command. */
@@ -247,7 +256,7 @@ public final class StateCommands {
                 .mapToObj(queueId -> new CommittedOffset(group, topic.name(), queueId, Progress.NONE))
                 .collect(Collectors.partitioningBy(offset -> queueIds.contains(offset.queueId())));
         List<CommittedOffset> deleted = isDeleted.getOrDefault(true, List.of());
-        seek(decision, deleted);
+        seek(decision, deleted, FirstOffset.SKIP);
         if (!deleted.isEmpty() && isDeleted.getOrDefault(false, List.of()).isEmpty()) {
             append(decision, new OffsetsDeleted(group, topic.name()));
         }
@@ -268,18 +277,19 @@ public final class StateCommands {
             List<CommittedOffset> offsets = IntStream.range(0, topic.queueCount())
                     .mapToObj(id -> new CommittedOffset(group, topic.name(), id, d.lastStableOffset(topic.queueNo(id))))
                     .toList();
-            resetOffsets(d, offsets);
+            resetOffsets(d, offsets, FirstOffset.START);
             return true;
         });
     }
 
     /** Stores offsets that have been checked and {@linkplain #admitOffsets admitted}. */
-    public static void seek(Decision decision, List<CommittedOffset> offsets) {
+    public static void seek(Decision decision, List<CommittedOffset> offsets, FirstOffset meaning) {
         decision.requireSpace(Decision.RECORDS_BYTES
                 + offsets.stream()
                         .mapToLong(offset -> OFFSET_BYTES
                                 + 2L * (offset.group().length() + offset.topic().length()))
                         .sum());
+        LateStarts.onOffsets(decision, offsets, meaning);
         offsets.forEach(offset -> clearProgress(decision, offset));
         OffsetsCommitted.inParts(offsets).forEach(decision::append);
     }

@@ -21,7 +21,6 @@ import io.ternmq.shard.retention.TopicTally.Kind;
 import io.ternmq.shard.state.ErasureState;
 import io.ternmq.shard.state.ShardState;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -39,7 +38,8 @@ import org.agrona.collections.MutableBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes expired messages by advancing the first offsets of their queues. While per-topic retention is active,
+ * Deletes expired messages by advancing the first offsets of their queues. It is active while a topic has its own
+ * retention, or expired segments hold messages that somebody is owed. Then
  * segments are not deleted by age, so this class expires the messages of all topics. Shard thread only, except
  * {@link #survey}.
  */
@@ -69,24 +69,23 @@ public final class Expiry {
 
     private static final int ENTRIES_PER_COPY = 1_024;
 
-    /** Messages are held only while the disk has space for this many segments. */
-    private static final int HOLD_SEGMENTS_MIN = 4;
-
     private final CommitLog log;
     private final ShardState state;
     private final long segmentBytes;
     private final LongFunction<LongUnaryOperator> agesAt;
     private final ExpiredCounts expired;
     private final Compaction compaction;
-    private final RetriedOffsets retried;
+    private final Holds holds;
+    private final OverdueBacklogs backlogs;
     private final AuditRetention audit;
     private final Set<Integer> sweptQueueNos = new HashSet<>();
-    private boolean hasOldRetries;
     private QueueTally.@Nullable Source source;
     private Map<String, TopicTally> tallies = new HashMap<>();
     private volatile PeerGroups peers = PeerGroups.NONE;
-    private volatile LongFunction<HeldTopics> holds = nowMs -> HeldTopics.NONE;
+    private volatile ResolvedLetters letters = ResolvedLetters.NONE;
+    private volatile LongFunction<HeldTopics> sessionHolds = nowMs -> HeldTopics.NONE;
     private HeldTopics held = HeldTopics.NONE;
+    private boolean hasOldSessionHolds;
     private @Nullable PeerCheck peerCheck;
     private volatile @Nullable Survey survey;
     private LogSettings.@Nullable RetentionPolicy surveyedPolicy;
@@ -126,7 +125,8 @@ public final class Expiry {
      * A pending query for the consumer groups of the other shards. The local offsets are read before the query is sent.
      * If a group starts in another shard after the query, it misses only messages that were consumed before it started.
      */
-    private record PeerCheck(Map<Topic, long[]> consumed, CompletableFuture<Set<String>> heldTopics, long deadlineMs) {}
+    private record PeerCheck(
+            Map<Topic, Hold> local, CompletableFuture<Map<String, String>> otherGroups, long deadlineMs) {}
 
     /** @param agesAt given the current time, returns a thread-safe function that maps a store time to its age */
     public Expiry(
@@ -134,6 +134,8 @@ public final class Expiry {
             ShardState state,
             long segmentBytes,
             LongFunction<LongUnaryOperator> agesAt,
+            Holds holds,
+            OverdueBacklogs backlogs,
             ExpiredCounts expired,
             Compaction compaction) {
         this.log = log;
@@ -142,7 +144,8 @@ public final class Expiry {
         this.agesAt = agesAt;
         this.expired = expired;
         this.compaction = compaction;
-        this.retried = new RetriedOffsets(log, state);
+        this.holds = holds;
+        this.backlogs = backlogs;
         this.audit = new AuditRetention(log, state);
     }
 
@@ -152,24 +155,27 @@ public final class Expiry {
     }
 
     /** Thread-safe. */
-    public void setHolds(LongFunction<HeldTopics> newHolds) {
-        holds = newHolds;
+    public void setSessionHolds(LongFunction<HeldTopics> newHolds) {
+        sessionHolds = newHolds;
+    }
+
+    /** Thread-safe. */
+    public void setResolvedLetters(ResolvedLetters newLetters) {
+        letters = newLetters;
     }
 
     /**
-     * Returns whether nothing may be deleted, because the holds are unknown. A full disk ends the wait: it overrides
-     * all holds anyway, and their source may need the space to respond.
+     * Returns whether retention must pause, because the sessions' holds are unknown. A full disk ends the pause, since
+     * their source may need space to respond. Only limits then delete messages.
      */
     public boolean awaitsHolds(long nowMs) {
-        return !holds.apply(nowMs).isKnown() && log.hasHeadroom(SPARE_BYTES);
+        return !sessionHolds.apply(nowMs).isKnown() && log.hasHeadroom(SPARE_BYTES);
     }
 
-    /** Looks up the held topics and retries. They count only after half the retention time, since most end long before. */
+    /** Looks up the sessions' holds. They need this class only after half the retention time, since most end long before. */
     public void updateHeld(long nowMs) {
-        HeldTopics wanted = holds.apply(nowMs);
-        boolean isNeeded = wanted.sinceMs() < nowMs - log.retention().ageMs() / 2 && mayHold();
-        hasOldRetries = retried.oldestMs(nowMs) < nowMs - log.retention().ageMs() / 2 && mayHold();
-        held = isNeeded ? wanted : HeldTopics.NONE;
+        held = sessionHolds.apply(nowMs);
+        hasOldSessionHolds = held.sinceMs() < nowMs - log.retention().ageMs() / 2;
     }
 
     /** Call before the shard starts. */
@@ -177,21 +183,20 @@ public final class Expiry {
         audit.set(retention);
     }
 
-    /** Returns whether a trim to this position would delete audit entries that are to be kept for longer. */
-    public boolean keepsAuditBefore(long position) {
-        return audit.hasEntriesBefore(position) && mayHold();
-    }
-
-    private boolean mayHold() {
-        return log.hasHeadroom(HOLD_SEGMENTS_MIN * segmentBytes);
+    /**
+     * Returns whether a trim to this position could delete what must stay for longer. Only a survey finds the groups of
+     * other shards.
+     */
+    public boolean keepsBefore(long position) {
+        return peers.hasPeers() || audit.hasEntriesBefore(position) || holds.keepsBefore(position);
     }
 
     private boolean isNeeded() {
-        return hasOldRetries
+        return !backlogs.list().isEmpty()
                 || audit.hasMovedEntries()
                 || state.topics().hasOwnRetention()
                 || state.hasCleanedTopics()
-                || held.sinceMs() != Long.MAX_VALUE;
+                || hasOldSessionHolds;
     }
 
     /**
@@ -313,6 +318,7 @@ public final class Expiry {
         if (current == null && peerCheck == null && !isActive()) {
             tallies.clear();
             totals = null;
+            backlogs.update(List.of());
             nextMs = Long.MAX_VALUE;
             return false;
         }
@@ -333,7 +339,7 @@ public final class Expiry {
     private void begin(Decision decision) {
         PeerCheck check = peerCheck == null ? askPeers(decision) : peerCheck;
         if (log.queues().hasPendingRemovals()
-                || (!check.heldTopics().isDone() && decision.nowMs() < check.deadlineMs())) {
+                || (!check.otherGroups().isDone() && decision.nowMs() < check.deadlineMs())) {
             peerCheck = check;
             return;
         }
@@ -356,7 +362,7 @@ public final class Expiry {
                     new MarkerOutcomes(log.reader()).lookup(scratch),
                     countsAborted);
         }
-        Map<String, long[]> consumed = consumedEverywhere(check);
+        Map<String, Hold> owed = owedEverywhere(check);
         Map<String, TopicTally> current = new HashMap<>();
         Map<Integer, Long> resized = compaction.takeResizedCounts();
         state.topics().forEach(topic -> {
@@ -364,8 +370,11 @@ public final class Expiry {
             TopicTally tally = known != null && isCurrent(known.topic())
                     ? known
                     : new TopicTally(topic, audit.of(topic), state.featureLevel());
-            tally.setConsumed(
-                    tally.kind() == Kind.WAITING ? WaitingTopics.delivered(topic, state) : consumed.get(topic.name()));
+            tally.setHold(
+                    tally.kind() == Kind.WAITING
+                            ? Hold.from(WaitingTopics.delivered(topic, state))
+                            : Objects.requireNonNullElseGet(
+                                    owed.get(topic.name()), () -> Hold.unknown(topic.queueCount())));
             tally.reset(sweptQueueNos);
             tally.onResized(resized, server.bytesMax() != Long.MAX_VALUE);
             current.put(topic.name(), tally);
@@ -380,46 +389,64 @@ public final class Expiry {
         log.wakeBackground();
     }
 
-    /** Asks the other shards for their consumer groups, but only for topics that still store consumed messages. */
+    /** Finds the holds of the topics that have something to delete, and asks the other shards for their groups. */
     private PeerCheck askPeers(Decision decision) {
-        Map<Topic, long[]> consumed = new HashMap<>();
-        Map<String, Set<String>> groups = new HashMap<>();
-        consumed(decision).forEach((name, offsets) -> {
-            Topic topic = Objects.requireNonNull(state.topics().get(name));
-            if (IntStream.range(0, offsets.length)
-                    .anyMatch(queueId -> offsets[queueId] > log.queues().minOffset(topic.queueNo(queueId)))) {
-                consumed.put(topic, offsets);
-                groups.put(name, new HashSet<>());
+        LogSettings.RetentionPolicy server = log.retention();
+        LongPredicate isExpired = isExpiredByServer(agesAt.apply(decision.nowMs()), server);
+        boolean asksAll = !server.equals(surveyedPolicy) || server.sparesBacklogs();
+        List<Topic> topics = new ArrayList<>();
+        state.topics().forEach(topic -> {
+            TopicTally tally = tallies.get(topic.name());
+            if (asksAll
+                    || tally == null
+                    || !isCurrent(tally.topic())
+                    || topic.retention().untilConsumed()
+                    || (tally.followsConsumers() && tally.mayHaveExpired(log.queues(), isExpired))) {
+                topics.add(topic);
             }
         });
-        decision.progress().forEach((group, name) -> {
-            Set<String> known = groups.get(name);
-            if (known != null) {
-                known.add(group);
-            }
-        });
+        Map<String, Hold> found = holds.of(topics);
+        Map<Topic, Hold> local = new HashMap<>();
+        topics.forEach(topic -> local.put(topic, Objects.requireNonNull(found.get(topic.name()))));
+        List<String> shared = peers.hasPeers()
+                ? topics.stream()
+                        .filter(topic -> mayBeHeldElsewhere(topic, Objects.requireNonNull(local.get(topic))))
+                        .map(Topic::name)
+                        .toList()
+                : List.of();
         return new PeerCheck(
-                consumed,
-                (groups.isEmpty() ? PeerGroups.NONE : peers).topicsWithOthers(groups),
+                local,
+                (shared.isEmpty() ? PeerGroups.NONE : peers).otherGroups(holds.groups(shared)),
                 decision.nowMs() + PEER_WAIT_MS);
     }
 
+    /** Returns whether a group of another shard could hold more of the topic than the local ones do. */
+    private boolean mayBeHeldElsewhere(Topic topic, Hold local) {
+        return !WaitingTopics.contains(topic.name())
+                && IntStream.range(0, topic.queueCount()).anyMatch(queueId -> {
+                    int queueNo = topic.queueNo(queueId);
+                    return Math.min(local.offset(queueId), log.nextOffset(queueNo))
+                            > log.queues().minOffset(queueNo);
+                });
+    }
+
     /**
-     * Returns the consumed offsets by topic. A topic is left out if another shard has a group for it that is unknown
-     * here, because that group still needs all messages of this shard. The result is empty if any shard is unreachable.
+     * Returns the holds by topic. A group that only another shard knows still needs all messages of this shard. The
+     * result is empty if any shard is unreachable.
      */
-    private Map<String, long[]> consumedEverywhere(PeerCheck check) {
-        Map<String, long[]> consumed = new HashMap<>();
-        check.heldTopics().cancel(false);
-        if (!check.heldTopics().isCompletedExceptionally()) {
-            Set<String> held = check.heldTopics().join();
-            check.consumed().forEach((topic, offsets) -> {
-                if (isCurrent(topic) && !held.contains(topic.name())) {
-                    consumed.put(topic.name(), offsets);
+    private Map<String, Hold> owedEverywhere(PeerCheck check) {
+        Map<String, Hold> owed = new HashMap<>();
+        check.otherGroups().cancel(false);
+        if (!check.otherGroups().isCompletedExceptionally()) {
+            Map<String, String> others = check.otherGroups().join();
+            check.local().forEach((topic, hold) -> {
+                String other = others.get(topic.name());
+                if (isCurrent(topic) && !"".equals(other)) {
+                    owed.put(topic.name(), other == null ? hold : hold.withGroupFromStart(other));
                 }
             });
         }
-        return consumed;
+        return owed;
     }
 
     @SuppressWarnings("ReferenceEquality") // each change of a topic creates a new object
@@ -427,49 +454,28 @@ public final class Expiry {
         return topic == state.topics().get(topic.name());
     }
 
-    /**
-     * Returns the retention limits for one pass over all queues. In a topic without its own retention time, a message
-     * expires no earlier than its segment would under the server's retention time.
-     */
+    /** Returns the retention limits for one pass over all queues. */
     private Survey.Rules rules(Decision decision, LogSettings.RetentionPolicy server) {
         long nowMs = decision.nowMs();
         LongUnaryOperator ageMs = agesAt.apply(nowMs);
-        long segmentMs = log.segmentExpiryMs(timeMs -> ageMs.applyAsLong(timeMs) > server.ageMs());
-        long stepMs = Math.max(1, server.ageMs() / SERVER_TIME_STEPS);
-        LongPredicate isExpired = storedMs -> storedMs < segmentMs
-                && ageMs.applyAsLong(storedMs) > server.ageMs()
-                && ageMs.applyAsLong(storedMs - storedMs % stepMs + stepMs - 1) > server.ageMs();
         return new Survey.Rules(
                 nowMs,
                 ageMs,
-                isExpired,
+                isExpiredByServer(ageMs, server),
                 held,
-                mayHold() ? retried.find(nowMs) : Map.of(),
-                mayHold() ? UnconsumedRetries.find(decision, tallies) : Map.of(),
+                holds.retried(nowMs),
+                letters,
                 server,
                 segmentBytes / 4);
     }
 
-    /**
-     * Returns the lowest committed offsets of the topics that keep messages until they are consumed. A topic without a
-     * group is left out. If a group has no valid offset in a queue, nothing in that queue counts as consumed.
-     */
-    private Map<String, long[]> consumed(Decision decision) {
-        Map<String, long[]> lowest = new HashMap<>();
-        decision.progress().forEach((group, name) -> {
-            Topic topic = state.topics().get(name);
-            if (topic != null && topic.retention().untilConsumed()) {
-                long[] known = lowest.get(name);
-                long[] offsets = new long[topic.queueCount()];
-                Arrays.setAll(offsets, queueId -> {
-                    long stored = decision.progress().get(group, name, queueId);
-                    long committed = stored < 0 || stored > log.nextOffset(topic.queueNo(queueId)) ? 0 : stored;
-                    return known == null ? committed : Math.min(committed, known[queueId]);
-                });
-                lowest.put(name, offsets);
-            }
-        });
-        return lowest;
+    /** A message expires no earlier than its segment would under the server's retention time. */
+    private LongPredicate isExpiredByServer(LongUnaryOperator ageMs, LogSettings.RetentionPolicy server) {
+        long segmentMs = log.segmentExpiryMs(timeMs -> ageMs.applyAsLong(timeMs) > server.ageMs());
+        long stepMs = Math.max(1, server.ageMs() / SERVER_TIME_STEPS);
+        return storedMs -> storedMs < segmentMs
+                && ageMs.applyAsLong(storedMs) > server.ageMs()
+                && ageMs.applyAsLong(storedMs - storedMs % stepMs + stepMs - 1) > server.ageMs();
     }
 
     private void finish(Survey done, Consumer<Command> executor) {
@@ -478,6 +484,7 @@ public final class Expiry {
             totals = null;
             return;
         }
+        backlogs.update(done.overdue());
         List<QueuesTrimmed> records = new ArrayList<>();
         Map<Integer, Long> compactBefore = new HashMap<>();
         executor.accept(new InternalCommand(decision -> {
@@ -499,8 +506,12 @@ public final class Expiry {
      * in it was rewound.
      */
     private void plan(Decision decision, List<QueuesTrimmed> records, Map<Integer, Long> compactBefore) {
-        Map<String, long[]> consumed = consumed(decision);
-        tallies.values().removeIf(tally -> !isCurrent(tally.topic()) || hasGoneBack(tally, consumed));
+        tallies.values().removeIf(tally -> !isCurrent(tally.topic()));
+        Map<String, Hold> owedNow = holds.of(tallies.values().stream()
+                .filter(tally -> tally.followsConsumers() && !advanced(tally).isEmpty())
+                .map(TopicTally::topic)
+                .toList());
+        tallies.values().removeIf(tally -> hasGoneBack(tally, owedNow.get(tally.topic().name())));
         Map<String, TopicTally> trimmed = new HashMap<>();
         long bytes = SPARE_BYTES;
         for (TopicTally tally : List.copyOf(tallies.values())) {
@@ -521,23 +532,30 @@ public final class Expiry {
             }
         }
         if (!trimmed.isEmpty()) {
-            expired.count(decision, (topic, queueId) -> {
+            ExpiredCounts.NextFirst firsts = (topic, queueId) -> {
                 TopicTally tally = trimmed.get(topic.name());
                 QueueTally queue = tally == null ? null : tally.find(queueId);
                 return queue == null ? 0 : queue.first();
-            });
+            };
+            expired.count(decision, firsts, bytes);
         }
     }
 
-    private boolean hasGoneBack(TopicTally tally, Map<String, long[]> consumed) {
-        if (!tally.topic().retention().untilConsumed()) {
-            return false;
-        }
-        long[] now = consumed.get(tally.topic().name());
-        return IntStream.range(0, tally.topic().queueCount()).anyMatch(queueId -> {
-            long needed = now == null ? 0 : now[queueId];
-            return Math.max(needed, log.queues().minOffset(tally.topic().queueNo(queueId))) < tally.consumed(queueId);
-        });
+    /** @param now the topic's current hold; null if it does not matter */
+    private boolean hasGoneBack(TopicTally tally, @Nullable Hold now) {
+        boolean needsConsumption =
+                tally.retention().untilConsumed() || Holds.keepsUnresolved(tally.topic().name());
+        return now != null
+                && IntStream.range(0, tally.topic().queueCount()).anyMatch(queueId -> {
+                    QueueTally queue = tally.find(queueId);
+                    Hold surveyed = tally.hold();
+                    long first = log.queues().minOffset(tally.topic().queueNo(queueId));
+                    long dropped = queue == null ? 0 : queue.first();
+                    return Math.max(first, now.offset(queueId)) < Math.min(dropped, surveyed.offset(queueId))
+                            || (needsConsumption
+                                    && Math.max(first, now.consumed(queueId))
+                                            < Math.min(dropped, surveyed.consumed(queueId)));
+                });
     }
 
     private List<QueuesTrimmed.First> advanced(TopicTally tally) {

@@ -3,23 +3,27 @@ package io.ternmq.shard.retention;
 import java.util.function.ToLongFunction;
 
 /**
- * Messages that the server's retention time must not delete yet, because MQTT sessions have them queued. Size limits and
- * a topic's own retention still apply.
+ * Messages that MQTT sessions have queued. Only a limit on their topic, or on the log's size, deletes them.
  *
  * @param sinceMs the earliest store time from which messages are held
  * @param sinceMsOfTopic returns that time for one topic, or {@link Long#MAX_VALUE} if it is not held; thread-safe
+ * @param hasSessions whether there are persistent sessions, which may have queued messages that are not held yet
  */
-public record HeldTopics(long sinceMs, ToLongFunction<String> sinceMsOfTopic) {
-    public static final HeldTopics NONE = new HeldTopics(Long.MAX_VALUE, topic -> Long.MAX_VALUE);
+public record HeldTopics(long sinceMs, ToLongFunction<String> sinceMsOfTopic, boolean hasSessions) {
+    public static final HeldTopics NONE = new HeldTopics(Long.MAX_VALUE, topic -> Long.MAX_VALUE, false);
 
     /** The source of the holds has not responded yet. Retention and compaction wait for it. */
-    public static final HeldTopics UNKNOWN = new HeldTopics(Long.MIN_VALUE, topic -> Long.MIN_VALUE);
+    public static final HeldTopics UNKNOWN = new HeldTopics(Long.MIN_VALUE, topic -> Long.MIN_VALUE, true);
+
+    /** Covers the time between storing a message and holding it for a session. */
+    static final long MARGIN_MS = 60_000;
 
     boolean isKnown() {
         return sinceMs != UNKNOWN.sinceMs;
     }
 
-    boolean holds(String topic, long storedMs) {
-        return storedMs >= sinceMs && storedMs >= sinceMsOfTopic.applyAsLong(topic);
+    /** Returns the store time from which the topic's messages are held, or {@link Long#MAX_VALUE}. */
+    long sinceMs(String topic) {
+        return Math.max(sinceMs, sinceMsOfTopic.applyAsLong(topic));
     }
 }

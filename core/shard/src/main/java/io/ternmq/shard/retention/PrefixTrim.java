@@ -8,6 +8,7 @@ import io.ternmq.shard.compaction.Compaction;
 import io.ternmq.shard.copy.Relocator;
 import io.ternmq.shard.record.LogTrimmed;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -31,7 +32,7 @@ public final class PrefixTrim {
     private final Compaction compaction;
     private final DiskPressure pressure;
     private long target = NONE;
-    private Consumer<Decision> beforeTrim = decision -> {};
+    private BooleanSupplier isWanted = () -> true;
 
     /** The log's end once everything is copied. */
     private long copiedPosition = NONE;
@@ -48,10 +49,10 @@ public final class PrefixTrim {
         this.pressure = pressure;
     }
 
-    /** @param inCommand runs in the command that trims, before its record */
-    public void begin(long position, Consumer<Decision> inCommand) {
+    /** @param isStillWanted is asked just before the trim, because a group may have moved back during the copying */
+    public void begin(long position, BooleanSupplier isStillWanted) {
         target = position;
-        beforeTrim = inCommand;
+        isWanted = isStillWanted;
         copiedPosition = NONE;
         copiedBytes = 0;
     }
@@ -88,10 +89,9 @@ public final class PrefixTrim {
         }
         long position = target;
         target = NONE;
-        executor.accept(new InternalCommand(decision -> {
-            beforeTrim.accept(decision);
-            decision.append(new LogTrimmed(position));
-        }));
+        if (isWanted.getAsBoolean()) {
+            executor.accept(new InternalCommand(decision -> decision.append(new LogTrimmed(position))));
+        }
         return INTERVAL_MS;
     }
 

@@ -19,6 +19,14 @@ final class QueueTally {
     private final int queueNo;
     private final AgeSearch ages;
     private final ExpiredMarkers markers;
+    private final AgeSearch overdueAges;
+
+    /** The messages before this offset are older than the server's retention time. */
+    private long overdueEnd;
+
+    /** The offset whose store time {@link #ages} knows exactly. */
+    private long datedOffset = -1;
+
     private long first;
     private long end;
     private long logBytes;
@@ -53,12 +61,23 @@ final class QueueTally {
     QueueTally(int queueNo) {
         this.queueNo = queueNo;
         this.ages = new AgeSearch(queueNo);
+        this.overdueAges = new AgeSearch(queueNo);
         this.markers = new ExpiredMarkers(queueNo);
     }
 
     /** Returns the first offset that is to be retained. */
     long first() {
         return first;
+    }
+
+    /** Returns the offset after the last counted message. */
+    long end() {
+        return end;
+    }
+
+    /** Estimates the size in the log of so many retained messages. */
+    long averageBytes(long count) {
+        return (long) ((double) logBytes * count / Math.max(1, end - first));
     }
 
     /** Estimates the size of the retained messages once they are moved. */
@@ -197,7 +216,29 @@ final class QueueTally {
 
     /** Returns the offset after the last counted message or marker that has expired. */
     long expiredEnd(LongPredicate isExpired, Source source) {
-        long offset = ages.oldEnd(first, end, isExpired, source.log().reader(), source.scratch());
+        return expiredEnd(ages, first, isExpired, source);
+    }
+
+    /** Like {@link #expiredEnd}, for the server's retention time. Held messages are not searched again. */
+    long overdueEnd(LongPredicate isExpired, Source source) {
+        overdueEnd = overdueEnd > first && overdueEnd <= end
+                ? expiredEnd(overdueAges, overdueEnd, isExpired, source)
+                : expiredEnd(isExpired, source);
+        return overdueEnd;
+    }
+
+    private long expiredEnd(AgeSearch search, long from, LongPredicate isExpired, Source source) {
+        long offset = search.oldEnd(from, end, isExpired, source.log().reader(), source.scratch());
         return offset < end ? Math.min(end, markers.skip(offset, isExpired, source)) : offset;
+    }
+
+    /** Like {@link #oldestMs}, but exact. */
+    long firstStoredMs(Source source) {
+        if (datedOffset != first) {
+            datedOffset = first;
+            long unused = ages.oldEnd(
+                    first, Math.min(end, first + 1), any -> true, source.log().reader(), source.scratch());
+        }
+        return ages.oldestMs();
     }
 }

@@ -1,13 +1,20 @@
 package io.ternmq.shard.retention;
 
+import io.ternmq.admin.problem.RetentionRules;
+import io.ternmq.admin.problem.RetentionRules.OverdueBacklog;
 import io.ternmq.log.LogSettings;
+import io.ternmq.log.index.Holes;
 import io.ternmq.protocol.attribute.TopicRetention;
+import io.ternmq.shard.compaction.AgeSearch;
 import io.ternmq.shard.retention.TopicTally.Kind;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
+import org.agrona.collections.LongArrayList;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One pass over all queues that updates each queue's tally, the count of its retained messages. Expired messages are
@@ -28,10 +35,21 @@ final class Survey {
     private final QueueTally.Source source;
     private final List<QueueTally> ofServer = new ArrayList<>();
 
+    /** For each queue in {@link #ofServer}, the offset from which the server's size limit deletes nothing. */
+    private final LongArrayList sparedOffsets = new LongArrayList();
+
+    private final Map<String, OverdueBacklog> overdue = new LinkedHashMap<>();
+
     private int nextTopic;
     private int nextQueueId;
     private long countEnd = NOT_YET;
     private long dropEnd = NOT_YET;
+
+    /** Of the current queue: where its messages would end if nobody were owed them, and who is. */
+    private long unheldEnd;
+
+    private @Nullable String holder;
+    private boolean isHolderKnown;
     private long ownBytes;
     private long waitingBytes;
     private long growthBytes;
@@ -57,8 +75,7 @@ final class Survey {
      *
      * @param ageMs maps a store time to its age
      * @param isExpiredByServer tests whether a store time has expired under the server's retention time
-     * @param retried by queue number, the offset from which no time limit applies
-     * @param unconsumedRetries by queue number
+     * @param retried by queue number, the offset from which a topic's own time limit does not apply
      * @param slackBytes by how much the server's size limit may be exceeded, so that it is enforced in large steps
      */
     record Rules(
@@ -67,7 +84,7 @@ final class Survey {
             LongPredicate isExpiredByServer,
             HeldTopics held,
             Map<Integer, Long> retried,
-            Map<Integer, UnconsumedRetries> unconsumedRetries,
+            ResolvedLetters letters,
             LogSettings.RetentionPolicy server,
             long slackBytes) {}
 
@@ -99,6 +116,11 @@ final class Survey {
         return growthBytes;
     }
 
+    /** Returns, for each topic, the messages that are stored only because they have not been consumed. */
+    List<OverdueBacklog> overdue() {
+        return List.copyOf(overdue.values());
+    }
+
     void work() {
         for (int i = 0; i < STEP_COUNT && !done; i++) {
             if (nextTopic < topics.size()) {
@@ -122,6 +144,7 @@ final class Survey {
             if (!update(topic, queue)) {
                 return;
             }
+            countOverdue(topic, queue);
             growthBytes += queue.growthBytes(source);
             if (topic.kind() == Kind.OWN) {
                 ownBytes += queue.copyBytes();
@@ -129,6 +152,8 @@ final class Survey {
                 waitingBytes += queue.copyBytes();
             } else if (queue.copyBytes() > 0) {
                 ofServer.add(queue);
+                boolean isSpared = rules.server().sparesBacklogs() && topic.followsConsumers();
+                sparedOffsets.addLong(isSpared ? owedOffset(topic, queue.end()) : Long.MAX_VALUE);
             }
         }
         countEnd = NOT_YET;
@@ -145,32 +170,88 @@ final class Survey {
             if (!queue.countTo(countEnd, source) || !queue.countUnstableTo(countEnd, source)) {
                 return false;
             }
-            boolean hasTimeLimit = topic.kind() != Kind.WAITING && retention.timeMs() != TopicRetention.UNLIMITED;
-            dropEnd = hasTimeLimit
-                    ? Math.min(
-                            queue.expiredEnd(isExpired(topic.topic().name(), retention), source),
-                            firstRetried(queue, topic.topic().queueNo(nextQueueId)))
-                    : topic.consumed(nextQueueId);
+            unheldEnd = 0;
+            dropEnd = topic.followsConsumers() ? unowedEnd(topic, queue) : limitEnd(topic, queue);
         }
         return queue.drop(dropEnd, retention.bytes(), source);
     }
 
-    /** Returns the offset from which the queue's time limit does not apply. */
-    private long firstRetried(QueueTally queue, int queueNo) {
-        long held = rules.retried().getOrDefault(queueNo, Long.MAX_VALUE);
-        UnconsumedRetries retries = rules.unconsumedRetries().get(queueNo);
-        if (retries == null) {
-            return held;
+    /** Returns the offset before which the queue's messages have expired, whatever its groups have consumed. */
+    private long limitEnd(TopicTally topic, QueueTally queue) {
+        long timeMs = topic.retention().timeMs();
+        if (topic.kind() == Kind.WAITING) {
+            return topic.hold().offset(nextQueueId);
+        } else if (timeMs == TopicRetention.UNLIMITED) {
+            return 0;
+        } else if (timeMs == TopicRetention.DEFAULT) {
+            long heldMs = rules.held().sinceMs(topic.topic().name());
+            return queue.expiredEnd(
+                    storedMs -> storedMs < heldMs && rules.isExpiredByServer().test(storedMs), source);
         }
-        long expiredEnd = queue.expiredEnd(storedMs -> rules.ageMs().applyAsLong(storedMs) > retries.timeMs(), source);
-        return Math.min(held, Math.max(retries.offset(), expiredEnd));
+        return Math.min(
+                queue.expiredEnd(storedMs -> rules.ageMs().applyAsLong(storedMs) > timeMs, source),
+                rules.retried().getOrDefault(topic.topic().queueNo(nextQueueId), Long.MAX_VALUE));
     }
 
-    private LongPredicate isExpired(String topic, TopicRetention retention) {
-        return retention.timeMs() == TopicRetention.DEFAULT
-                ? storedMs -> rules.isExpiredByServer().test(storedMs)
-                        && !rules.held().holds(topic, storedMs)
-                : storedMs -> rules.ageMs().applyAsLong(storedMs) > retention.timeMs();
+    /** Returns the offset before which the queue's messages have expired, and no group or session is owed them. */
+    private long unowedEnd(TopicTally topic, QueueTally queue) {
+        Hold hold = topic.hold();
+        boolean untilConsumed = topic.retention().untilConsumed();
+        unheldEnd = untilConsumed ? queue.end() : queue.overdueEnd(rules.isExpiredByServer(), source);
+        long end = Math.min(unheldEnd, owedOffset(topic, unheldEnd > queue.first() ? unheldEnd : 0));
+        String group = hold.group(nextQueueId);
+        boolean isGroupAtEnd = hold.offset(nextQueueId) <= Math.max(end, queue.first());
+        holder = isGroupAtEnd ? group : null;
+        // Dead letters are a problem of their own, and a topic may wait for its first group.
+        isHolderKnown = group != null && (isGroupAtEnd || untilConsumed);
+
+        long heldMs = rules.held().sinceMs(topic.topic().name());
+        if (end > queue.first() && heldMs != Long.MAX_VALUE) {
+            long queuedOffset = queue.expiredEnd(storedMs -> storedMs < heldMs, source);
+            if (queuedOffset < end) {
+                end = queuedOffset;
+                holder = RetentionRules.SESSIONS;
+                isHolderKnown = rules.held().isKnown();
+            }
+        }
+        if (end > queue.first() && untilConsumed && (rules.held().hasSessions() || hold.isTailed())) {
+            long settledMs = rules.nowMs() - HeldTopics.MARGIN_MS;
+            long recentOffset = queue.expiredEnd(storedMs -> storedMs < settledMs, source);
+            isHolderKnown &= recentOffset >= end;
+            end = Math.min(end, recentOffset);
+        }
+        return end;
+    }
+
+    /** @param wantedEnd spares the search for resolved dead letters if the result could not exceed it anyway */
+    private long owedOffset(TopicTally topic, long wantedEnd) {
+        Hold hold = topic.hold();
+        long consumed = hold.consumed(nextQueueId);
+        if (topic.retention().untilConsumed()) {
+            return consumed;
+        } else if (!Holds.keepsUnresolved(topic.topic().name())) {
+            return hold.offset(nextQueueId);
+        }
+        long resolved =
+                nextQueueId == 0 && consumed < wantedEnd ? rules.letters().end(topic.topic(), source.scratch()) : 0;
+        return Math.min(hold.offset(nextQueueId), Math.max(consumed, resolved));
+    }
+
+    private void countOverdue(TopicTally topic, QueueTally queue) {
+        if (!isHolderKnown || unheldEnd <= queue.first()) {
+            return;
+        }
+        // The marker of a transaction follows the last message that a group has committed.
+        long count = unheldEnd - Holes.skip(source.log().queues(), topic.topic().queueNo(nextQueueId), queue.first());
+        if (count > 0) {
+            long storedMs = queue.firstStoredMs(source);
+            long ageMs = storedMs == AgeSearch.UNKNOWN ? 0 : rules.ageMs().applyAsLong(storedMs);
+            String name = topic.topic().name();
+            overdue.merge(
+                    name,
+                    new OverdueBacklog(holder, name, count, queue.averageBytes(count), ageMs, false),
+                    OverdueBacklog::plus);
+        }
     }
 
     /**
@@ -193,7 +274,8 @@ final class Survey {
     private void measureCut() {
         long beforeMs = cutMs + stepMs;
         QueueTally queue = ofServer.get(nextOfServer);
-        cutEnds[nextOfServer] = queue.expiredEnd(storedMs -> storedMs < beforeMs, source);
+        cutEnds[nextOfServer] = Math.min(
+                sparedOffsets.getLong(nextOfServer), queue.expiredEnd(storedMs -> storedMs < beforeMs, source));
         cutBytes += queue.logBytesBefore(cutEnds[nextOfServer], excessBytes, source);
         if (cutBytes > excessBytes) {
             hasOvershot = true;

@@ -1,11 +1,14 @@
 package io.ternmq.shard.retention;
 
+import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.compaction.AgeSearch;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,13 +35,14 @@ final class TopicTally {
     private final TopicRetention retention;
     private final Kind kind;
     private final @Nullable QueueTally[] queues;
-    private long @Nullable [] consumed;
+    private Hold hold;
 
     TopicTally(Topic topic, TopicRetention declared, FeatureLevel level) {
         boolean isCleaned = topic.isCleaned(level);
         this.retention =
                 isCleaned && !CleanupPolicy.of(topic.config().attributes()).deletes() ? FOREVER : declared;
         this.topic = topic;
+        this.hold = Hold.unknown(topic.queueCount());
         this.queues = new QueueTally[topic.queueCount()];
         if (WaitingTopics.contains(topic.name())) {
             kind = Kind.WAITING;
@@ -103,12 +107,30 @@ final class TopicTally {
         return queue;
     }
 
-    /** Returns the offset before which a queue's messages are deleted because they were consumed or delivered. */
-    long consumed(int queueId) {
-        return consumed == null ? 0 : consumed[queueId];
+    /** Returns whether the consumers' offsets decide how long the topic's messages stay. */
+    boolean followsConsumers() {
+        return (kind == Kind.OWN || kind == Kind.DEFAULT)
+                && (retention.untilConsumed() || retention.timeMs() == TopicRetention.DEFAULT);
     }
 
-    void setConsumed(long @Nullable [] offsets) {
-        consumed = offsets;
+    /** Returns false only if no stored message has expired. */
+    boolean mayHaveExpired(QueueIndex index, LongPredicate isExpired) {
+        for (int queueId = 0; queueId < queues.length; queueId++) {
+            int queueNo = topic.queueNo(queueId);
+            QueueTally queue = queues[queueId];
+            if (index.highWatermark(queueNo) > index.minOffset(queueNo)
+                    && (queue == null || queue.oldestMs() == AgeSearch.UNKNOWN || isExpired.test(queue.oldestMs()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    Hold hold() {
+        return hold;
+    }
+
+    void setHold(Hold newHold) {
+        hold = newHold;
     }
 }

@@ -9,8 +9,8 @@ import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
 
 /**
- * While {@link Expiry} is not active, all topics have the server's limits, so whole segments expire, oldest first. That
- * needs no counting, and little copying. Shard thread only.
+ * While {@link Expiry} is not active, all topics have the server's limits, so whole segments expire, oldest first, if
+ * nobody is owed a message in them. That needs no counting, and little copying. Shard thread only.
  */
 public final class TrimByAge {
     private final CommitLog log;
@@ -20,7 +20,6 @@ public final class TrimByAge {
     private final TimedDelivery timed;
     private final Compaction compaction;
     private final Expiry expiry;
-    private final ExpiredCounts expired;
     private long timersBytes;
 
     /** What keeps expired segments in the log. */
@@ -28,7 +27,8 @@ public final class TrimByAge {
         NONE,
         OPEN_TRANSACTION,
         DELAYED_MESSAGE,
-        AUDIT_ENTRY,
+        /** A message that a consumer may be owed, or an audit entry. */
+        HELD_MESSAGE,
         /** Most of the expired part is pending timers, which would only be copied. */
         TIMERS
     }
@@ -41,8 +41,7 @@ public final class TrimByAge {
             DelayedDelivery delayed,
             TimedDelivery timed,
             Compaction compaction,
-            Expiry expiry,
-            ExpiredCounts expired) {
+            Expiry expiry) {
         this.log = log;
         this.state = state;
         this.agesAt = agesAt;
@@ -50,7 +49,6 @@ public final class TrimByAge {
         this.timed = timed;
         this.compaction = compaction;
         this.expiry = expiry;
-        this.expired = expired;
     }
 
     /** Begins the trim if segments have expired and nothing keeps them. */
@@ -65,8 +63,8 @@ public final class TrimByAge {
             }
             return log.retentionPosition(ageMs, Long.MAX_VALUE) > wanted ? Obstacle.DELAYED_MESSAGE : Obstacle.NONE;
         }
-        if (expiry.keepsAuditBefore(wanted)) {
-            return Obstacle.AUDIT_ENTRY;
+        if (expiry.keepsBefore(wanted)) {
+            return Obstacle.HELD_MESSAGE;
         }
         long position = compaction.scannedPosition(log.startPosition(), wanted);
         if (position <= log.startPosition()) {
@@ -76,7 +74,7 @@ public final class TrimByAge {
             timersBytes = position - log.startPosition();
             return Obstacle.TIMERS;
         }
-        trim.begin(position, decision -> expired.beforeTrim(position, decision));
+        trim.begin(position, () -> !expiry.keepsBefore(position));
         return Obstacle.NONE;
     }
 

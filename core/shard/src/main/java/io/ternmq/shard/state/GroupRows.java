@@ -13,11 +13,12 @@ import io.ternmq.shard.record.TopicDeleted;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /**
  * Finds the rows of a consumer group that end with what they describe: the group's and its members' with the group, and
  * an offset's metadata whenever that offset is replaced or deleted. A transaction's pending offset ends with its topic,
- * or with all of its group's offsets.
+ * or with all of its group's offsets. A subscription ends with its group's first offset in the topic.
  */
 public final class GroupRows {
     /**
@@ -25,6 +26,9 @@ public final class GroupRows {
      * commit ends the row, and only a Kafka client's commit writes it again.
      */
     public static final StateType<Boolean> KAFKA_ONLY = StateType.of(StateKind.KAFKA_ONLY, Boolean.class);
+
+    /** By group and topic: a member has subscribed, and the group has no offset there yet. */
+    public static final StateType<Boolean> SUBSCRIPTION = StateType.of(StateKind.SUBSCRIPTION, Boolean.class);
 
     // The indexes of names in the key of a pending offset.
     private static final int PENDING_GROUP = 1;
@@ -38,6 +42,7 @@ public final class GroupRows {
         } else if (record instanceof OffsetsDeleted deleted) {
             List<StateId> ended =
                     new ArrayList<>(inTopic(table.ids(StateKind.OFFSET_METADATA, deleted.group()), deleted.topic()));
+            ended.addAll(inTopic(table.ids(StateKind.SUBSCRIPTION, deleted.group()), deleted.topic()));
             if (deleted.topic().isEmpty()) {
                 ended.addAll(pendingOffsets(table, PENDING_GROUP, deleted.group()));
             }
@@ -51,6 +56,8 @@ public final class GroupRows {
             ended.add(new StateId(StateKind.GROUP_STATE, List.of(deleted.group())));
             ended.add(new StateId(StateKind.GROUP_LAST_USED, List.of(deleted.group())));
             ended.add(KAFKA_ONLY.key(deleted.group()).id());
+            ended.addAll(table.ids(StateKind.SUBSCRIPTION, deleted.group()));
+            ended.addAll(table.ids(StateKind.UNSUBSCRIBED, deleted.group()));
             return ended;
         }
         return List.of();
@@ -58,6 +65,7 @@ public final class GroupRows {
 
     private static List<StateId> endedBy(OffsetsCommitted committed, StateTable table) {
         Set<String> withMetadata = table.firstNames(StateKind.OFFSET_METADATA);
+        Set<String> subscribing = table.firstNames(StateKind.SUBSCRIPTION);
         boolean hasKafkaGroups = table.count(KAFKA_ONLY) > 0;
         List<StateId> ended = new ArrayList<>();
         for (CommittedOffset row : committed.offsets()) {
@@ -65,11 +73,21 @@ public final class GroupRows {
                 ended.add(new StateId(
                         StateKind.OFFSET_METADATA, List.of(row.group(), row.topic(), Integer.toString(row.queueId()))));
             }
+            if (subscribing.contains(row.group()) && table.contains(SUBSCRIPTION.key(row.group(), row.topic()))) {
+                ended.add(SUBSCRIPTION.key(row.group(), row.topic()).id());
+            }
             if (hasKafkaGroups && table.contains(KAFKA_ONLY.key(row.group()))) {
                 ended.add(KAFKA_ONLY.key(row.group()).id());
             }
         }
         return ended;
+    }
+
+    /** Visits each group with each topic that it has offsets in, or subscribes to. */
+    public static void forEachConsumed(PendingProgress progress, StateTable table, BiConsumer<String, String> action) {
+        progress.forEach(action);
+        table.ids(StateKind.SUBSCRIPTION)
+                .forEach(id -> action.accept(id.names().get(0), id.names().get(1)));
     }
 
     public static boolean hasPendingOffsets(StateTable table, String group) {

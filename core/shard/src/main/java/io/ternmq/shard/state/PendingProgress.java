@@ -46,6 +46,7 @@ public final class PendingProgress {
     private final Map<Key, LeasedQueue> leased = new HashMap<>();
     private final Map<Key, Long> growthByTopic = new HashMap<>();
     private final QueueClaims claims;
+    private final FirstReads firstReads = new FirstReads();
     private long growthBytes;
 
     /**
@@ -55,6 +56,11 @@ public final class PendingProgress {
     public PendingProgress(Progress committed, QueueClaims claims) {
         this.committed = committed;
         this.claims = claims;
+    }
+
+    /** Thread-safe. */
+    public FirstReads firstReads() {
+        return firstReads;
     }
 
     /** Returns the next offset that the group will consume, or {@link Progress#NONE}. */

@@ -81,7 +81,7 @@ public final class Progress {
         return known == null ? CommittedOffset.NO_EPOCH : known.epoch(queueId);
     }
 
-    boolean contains(String group, String topic) {
+    public boolean contains(String group, String topic) {
         return ofGroup(group).containsKey(topic);
     }
 

@@ -5,12 +5,14 @@ import io.ternmq.admin.problem.ClusterRules;
 import io.ternmq.admin.problem.GroupRules;
 import io.ternmq.admin.problem.NodeRules;
 import io.ternmq.admin.problem.ProblemKind;
+import io.ternmq.admin.problem.RetentionRules;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.Follower;
 import io.ternmq.node.LocalShard;
 import io.ternmq.shard.ShardSpace;
 import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.SiteFence;
+import io.ternmq.shard.retention.ExpiredCounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +53,8 @@ record ShardConditions(LocalShard shard, AdminSettings settings) {
         Broker broker = shard.broker();
         List<HealthProblem> problems = new ArrayList<>(ofLog());
         problems.addAll(GroupRules.permitsStalled(broker.shard().leases().permitStalls()));
+        problems.addAll(RetentionRules.overdue(broker.shard().overdue()));
+        problems.addAll(RetentionRules.lost(ExpiredCounts.recent(broker.catalog().table()), broker.timeMs()));
         long aheadMs = broker.timeAheadMs();
         if (aheadMs > ClusterRules.SKEW_MS_MAX) {
             problems.add(

@@ -58,7 +58,7 @@ public final class OldestFirstReclaimer implements SpaceReclaimer {
 
     private long stepByAge(long nowMs, Consumer<Command> executor) {
         TrimByAge.Obstacle obstacle = trim.isBusy() ? TrimByAge.Obstacle.NONE : byAge.plan(trim, nowMs);
-        if (obstacle == TrimByAge.Obstacle.OPEN_TRANSACTION || obstacle == TrimByAge.Obstacle.AUDIT_ENTRY) {
+        if (obstacle == TrimByAge.Obstacle.OPEN_TRANSACTION || obstacle == TrimByAge.Obstacle.HELD_MESSAGE) {
             expiry.activateNow(executor);
         } else if (obstacle == TrimByAge.Obstacle.TIMERS && !isPaused) {
             isPaused = true;
@@ -77,7 +77,7 @@ public final class OldestFirstReclaimer implements SpaceReclaimer {
             if (position < 0) {
                 return position == LogPace.PENDING ? PrefixTrim.PAUSE_MS : PrefixTrim.INTERVAL_MS;
             }
-            trim.begin(position, decision -> {});
+            trim.begin(position, () -> true);
             stepEnd = log.endPosition();
         }
         long before = log.endPosition();

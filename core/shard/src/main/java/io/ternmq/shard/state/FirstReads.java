@@ -1,0 +1,54 @@
+package io.ternmq.shard.state;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
+
+/**
+ * Tells whether a group's first commit in a queue follows a read of its first message, or only marks a start behind it.
+ * The commit cannot tell, and a Kafka fetch names no group. But a consumer asks for its group's offset before it reads,
+ * so only the reads after such a request count. If the group never asks, any read does. Thread-safe.
+ */
+public final class FirstReads {
+    /** After so long, a consumer that reads elsewhere in the queue is not the one that reads its first message. */
+    private static final long START_MS_MAX = 60_000;
+
+    private static final long NEVER = Long.MIN_VALUE;
+
+    private final Map<Integer, Reads> byQueueNo = new ConcurrentHashMap<>();
+
+    private record Reads(long askedMs, boolean isReadBehindFirst, boolean isFirstRead) {
+        static final Reads NONE = new Reads(NEVER, false, false);
+    }
+
+    /** Call when a consumer learns that its group has no offset in the queue. */
+    public void onNoOffset(int queueNo, long nowMs) {
+        byQueueNo.compute(
+                queueNo,
+                (no, known) -> new Reads(nowMs, false, known != null && known.askedMs != NEVER && known.isFirstRead));
+    }
+
+    /** @param isAtFirst whether the read begins at the queue's first message */
+    public void onRead(int queueNo, boolean isAtFirst, long nowMs) {
+        Reads known = byQueueNo.getOrDefault(queueNo, Reads.NONE);
+        if (known.isFirstRead) {
+            return;
+        }
+        if (isAtFirst && !(known.isReadBehindFirst && nowMs - known.askedMs > START_MS_MAX)) {
+            byQueueNo.put(queueNo, new Reads(known.askedMs, false, true));
+        } else if (!isAtFirst && known.askedMs != NEVER && !known.isReadBehindFirst) {
+            byQueueNo.replace(queueNo, known, new Reads(known.askedMs, true, false));
+        }
+    }
+
+    /** Call for a group's first commit in the queue. Returns whether its first message has been read. */
+    public boolean take(int queueNo) {
+        Reads known = byQueueNo.remove(queueNo);
+        return known != null && known.isFirstRead;
+    }
+
+    /** Forgets the queues that no longer exist. */
+    public void retain(IntPredicate isLive) {
+        byQueueNo.keySet().removeIf(queueNo -> !isLive.test(queueNo));
+    }
+}

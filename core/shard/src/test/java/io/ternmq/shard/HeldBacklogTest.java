@@ -1,0 +1,278 @@
+package io.ternmq.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ternmq.admin.problem.RetentionRules;
+import io.ternmq.admin.problem.RetentionRules.OverdueBacklog;
+import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.naming.Names;
+import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.LateStarts;
+import io.ternmq.shard.command.StateCommand;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.command.Subscriptions;
+import io.ternmq.shard.record.CommittedOffset;
+import io.ternmq.shard.retention.ExpiredCounts;
+import io.ternmq.shard.retention.HeldTopics;
+import io.ternmq.shard.state.GroupRows;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Time deletes only what nobody is owed. */
+class HeldBacklogTest {
+    private static final long MINUTE_MS = 60_000;
+    private static final Map<String, String> CONSUMED = Map.of("retention.time", "consumed");
+
+    private final FaultyDisk disk = new FaultyDisk(1);
+    private final ShardFixture shard = new ShardFixture(disk::root, RetentionSimulation.SETTINGS);
+
+    @BeforeEach
+    void createTopics() {
+        shard.topic("orders", 1);
+        shard.topic("clicks", 1);
+        shard.<GroupConfig>ask(outcome -> StateCommands.putGroup(GroupConfig.of("billing"), outcome));
+    }
+
+    @AfterEach
+    void close() {
+        shard.close();
+        assertThat(shard.events).noneMatch(event -> event.startsWith("failed"));
+    }
+
+    @Test
+    void aStoppedGroupKeepsItsBacklogAndIsReportedUntilItHasConsumedIt() {
+        fill("orders", 10);
+        reset("billing", "orders", 4);
+        reset("shipping", "orders", 10);
+
+        outliveRetention();
+        shard.restart();
+        outliveRetention();
+
+        assertThat(shard.read("orders")).hasSize(6);
+        assertThat(shard.discards()).isEmpty();
+        OverdueBacklog backlog = shard.shard().overdue().get(0);
+        assertThat(backlog)
+                .extracting(OverdueBacklog::group, OverdueBacklog::topic, OverdueBacklog::messages)
+                .containsExactly("billing", "orders", 6L);
+        assertThat(backlog.bytes()).isBetween(6_000L, 8_000L);
+        assertThat(backlog.blocksSends()).isFalse();
+
+        reset("billing", "orders", 10);
+        shard.run(MINUTE_MS);
+        assertThat(shard.read("orders")).isEmpty();
+        assertThat(shard.shard().overdue()).isEmpty();
+    }
+
+    @Test
+    void aGroupHoldsFromItsSubscriptionUntilItIsDeleted() {
+        shard.<Boolean>ask(outcome -> Subscriptions.command("billing", List.of("orders", "later"), outcome));
+        shard.topic("later", 1);
+        fill("orders", 3);
+        fill("later", 3);
+        shard.restart();
+
+        outliveRetention();
+        assertThat(shard.read("orders")).hasSize(3);
+        assertThat(shard.read("later")).hasSize(3);
+
+        reset("billing", "orders", 1);
+        assertThat(shard.shard().catalog().table().count(GroupRows.SUBSCRIPTION)).isOne();
+        shard.<Boolean>ask(outcome -> StateCommands.deleteGroup("billing", true, outcome));
+        shard.run(MINUTE_MS);
+        assertThat(shard.read("orders")).isEmpty();
+        assertThat(shard.read("later")).isEmpty();
+    }
+
+    @Test
+    void theServersOwnGroupsHoldNothing() {
+        fill("orders", 3);
+        reset(Names.MQTT_GROUP, "orders", 0);
+        reset(Names.TOOLS_GROUP, "orders", 0);
+
+        outliveRetention();
+
+        assertThat(shard.read("orders")).isEmpty();
+    }
+
+    @Test
+    void aGroupOfAnotherShardHoldsAndIsNamed() {
+        shard.shard()
+                .setPeerGroups(known -> CompletableFuture.completedFuture(
+                        known.containsKey("orders") ? Map.of("orders", "remote") : Map.of()));
+        fill("orders", 3);
+
+        outliveRetention();
+
+        assertThat(shard.read("orders")).hasSize(3);
+        assertThat(shard.shard().overdue()).extracting(OverdueBacklog::group).containsExactly("remote");
+    }
+
+    @Test
+    void retriesWaitForTheirGroupEvenBeforeItsFirstOffset() {
+        String retries = Names.retryTopic("billing");
+        shard.topic(retries, 1);
+        fill(retries, 3);
+
+        outliveRetention();
+        assertThat(shard.read(retries)).hasSize(3);
+
+        reset("billing", retries, 2);
+        shard.run(MINUTE_MS);
+        assertThat(shard.read(retries)).hasSize(1);
+    }
+
+    @Test
+    void deadLettersStayUntilTheyAreResolvedOrConsumed() {
+        String letters = Names.deadLetterTopic("billing");
+        Topic topic = shard.topic(letters, 1);
+        fill(letters, 5);
+        outliveRetention();
+        assertThat(shard.read(letters)).hasSize(5);
+
+        shard.shard().setResolvedLetters((any, scratch) -> 2);
+        shard.run(MINUTE_MS);
+        assertThat(shard.read(letters)).hasSize(3);
+
+        shard.<Boolean>ask(outcome -> StateCommands.startAtEnd("alerts", topic, outcome));
+        shard.run(MINUTE_MS);
+        assertThat(shard.read(letters)).as("after a start behind them").hasSize(3);
+
+        reset("alerts", letters, 2);
+        reset("alerts", letters, 4);
+        shard.run(MINUTE_MS);
+        assertThat(shard.read(letters)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void startingBehindMessagesDoesNotConsumeThem(boolean isConsumedAtFirst) {
+        Topic topic = shard.ask(ShardFixture.put("jobs", 1, isConsumedAtFirst ? CONSUMED : Map.of()));
+        fill("jobs", 5);
+        shard.<Boolean>ask(outcome -> StateCommands.startAtEnd("billing", topic, outcome));
+        commit("shipping", "jobs", 5);
+        shard.ask(ShardFixture.put("jobs", 1, CONSUMED));
+        shard.restart();
+
+        outliveRetention();
+        assertThat(shard.read("jobs")).hasSize(5);
+        assertThat(shard.shard().overdue()).extracting(OverdueBacklog::group).containsOnlyNulls();
+
+        reset("billing", "jobs", 0);
+        commit("billing", "jobs", 5);
+        shard.run(MINUTE_MS);
+        assertThat(shard.read("jobs")).isEmpty();
+        assertThat(shard.shard().catalog().table().count(LateStarts.TYPE)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFirstCommitIsConsumptionOnlyIfTheFirstMessageWasReadAfterTheGroupAsked(boolean isReadAfterwards) {
+        Topic topic = shard.ask(ShardFixture.put("jobs", 1, CONSUMED));
+        fill("jobs", 5);
+        shard.shard().firstReads().onRead(topic.queueNo(0), true, shard.clock.time()); // somebody looks
+        shard.<Long>ask(
+                outcome -> StateCommand.read(outcome, decision -> LateStarts.askForOffset(decision, "billing", "jobs", 0)));
+        shard.shard().firstReads().onRead(topic.queueNo(0), isReadAfterwards, shard.clock.time());
+        shard.run(5 * MINUTE_MS);
+        shard.shard().firstReads().onRead(topic.queueNo(0), true, shard.clock.time()); // and looks again
+
+        commit("billing", "jobs", 5);
+        shard.run(MINUTE_MS);
+
+        assertThat(shard.read("jobs")).hasSize(isReadAfterwards ? 0 : 5);
+    }
+
+    @Test
+    void aSessionHoldsWhatTheGroupsOfATopicHaveConsumed() {
+        shard.ask(ShardFixture.put("commands", 1, CONSUMED));
+        shard.shard().setHolds(nowMs -> new HeldTopics(Long.MAX_VALUE, topic -> Long.MAX_VALUE, true));
+        long sentMs = shard.clock.time();
+        fill("commands", 5);
+        reset("billing", "commands", 5);
+        shard.run(MINUTE_MS / 2);
+        assertThat(shard.read("commands")).as("before the session's hold is stored").hasSize(5);
+
+        shard.shard().setHolds(nowMs -> new HeldTopics(sentMs, topic -> topic.equals("commands") ? 0 : Long.MAX_VALUE, true));
+        outliveRetention();
+        assertThat(shard.read("commands")).hasSize(5);
+        assertThat(shard.shard().overdue()).extracting(OverdueBacklog::group).containsExactly(RetentionRules.SESSIONS);
+    }
+
+    @Test
+    void aLowDiskEndsNoHoldAndBlocksOnlyTheTopicAtFault() {
+        shard.topic("small", 1);
+        reset("billing", "orders", 0);
+        reset("shipping", "small", 0);
+        fill("orders", 200);
+        fill("small", 2);
+        outliveRetention();
+
+        disk.capacity(disk.usedBytes() + shard.log().reservedBytes() + 150_000);
+        outliveRetention();
+
+        assertThat(shard.read("orders")).hasSize(200);
+        assertThat(shard.shard().overdue())
+                .filteredOn(OverdueBacklog::blocksSends)
+                .extracting(OverdueBacklog::topic)
+                .containsExactly("orders");
+
+        disk.capacity(Long.MAX_VALUE / 2);
+        shard.run(MINUTE_MS);
+        assertThat(shard.shard().overdue()).hasSize(2).noneMatch(OverdueBacklog::blocksSends);
+    }
+
+    @Test
+    void whatALimitDeletesUnconsumedIsStoredWithItsGroup() {
+        shard.ask(ShardFixture.put("short", 1, Map.of("retention.time", "5m")));
+        fill("short", 3);
+        reset("billing", "short", 1);
+        shard.run(6 * MINUTE_MS);
+        shard.restart();
+
+        List<RetentionRules.Loss> losses =
+                ExpiredCounts.recent(shard.shard().catalog().table());
+
+        assertThat(RetentionRules.lost(losses, shard.clock.time() + 23 * 60 * MINUTE_MS))
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.detail()).contains("2 messages", "billing", "short"));
+        assertThat(RetentionRules.lost(losses, shard.clock.time() + 24 * 60 * MINUTE_MS))
+                .isEmpty();
+    }
+
+    /** Lets other traffic come and expire. */
+    private void outliveRetention() {
+        long end = shard.log().endPosition();
+        for (int i = 0; i < 6; i++) {
+            fill("clicks", 25);
+            shard.run(RetentionSimulation.SERVER_MS / 2);
+        }
+        shard.run(RetentionSimulation.SERVER_MS);
+        assertThat(shard.log().endPosition()).isGreaterThan(end);
+        assertThat(shard.read("clicks")).hasSizeLessThan(100);
+    }
+
+    private void fill(String topic, int count) {
+        IntStream.range(0, count)
+                .forEach(i ->
+                        assertThat(shard.send(topic, "x".repeat(1_000)).stored).isTrue());
+    }
+
+    private void reset(String group, String topic, long offset) {
+        var offsets = List.of(new CommittedOffset(group, topic, 0, offset));
+        shard.<List<CommittedOffset>>ask(outcome -> StateCommands.resetOffsets(offsets, outcome));
+    }
+
+    private void commit(String group, String topic, long offset) {
+        shard.<CommittedOffset>ask(
+                outcome -> StateCommands.commitOffset(new CommittedOffset(group, topic, 0, offset), outcome));
+    }
+}
