@@ -106,6 +106,9 @@ public final class Examination {
             findings.accept(Finding.ok(
                     "groups", "no dead letters, and no backlog older than 5 minutes (1 minute without a consumer)"));
         }
+        if (isServer) {
+            attempt(HoldCheck.NAME, () -> HoldCheck.beforeUpgrade(admin).ifPresent(findings));
+        }
         confirm("transaction", Capability.KAFKA_TRANSACTIONS, this::oldestTransaction);
         confirm("backup", Capability.BACKUPS, this::lastBackup);
     }

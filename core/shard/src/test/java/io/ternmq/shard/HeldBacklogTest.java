@@ -216,8 +216,9 @@ class HeldBacklogTest {
         fill("small", 2);
         outliveRetention();
 
-        disk.capacity(disk.usedBytes() + shard.log().reservedBytes() + 150_000);
-        outliveRetention();
+        disk.capacity(disk.usedBytes() + shard.log().reservedBytes() + 700_000);
+        fill("clicks", 5);
+        shard.run(3 * RetentionSimulation.SERVER_MS);
 
         assertThat(shard.read("orders")).hasSize(200);
         assertThat(shard.shard().overdue())

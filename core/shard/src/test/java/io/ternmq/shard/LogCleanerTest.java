@@ -155,7 +155,7 @@ class LogCleanerTest {
         assertThat(after(HOUR_MS)).hasSize(2);
         shard.restart();
 
-        assertThat(after(69 * HOUR_MS)).hasSize(2);
+        assertThat(after(165 * HOUR_MS)).hasSize(2);
         assertThat(after(2 * HOUR_MS)).containsExactly("a=2");
     }
 }

@@ -35,11 +35,10 @@ class EmbeddedSettingsTest {
                 "flush", "sync",
                 "partitions", "4",
                 "segment.size", "268435456",
-                "retention.time", "PT72H",
-                "retention.size", "0",
                 "memory", "268435456",
                 "accept-damage", "false");
         assertThat(EmbeddedSettings.of(released, false)).isEqualTo(EmbeddedSettings.of(Map.of(), false));
+        assertThat(EmbeddedSettings.of(Map.of(), false).retention()).hasDays(7);
     }
 
     @Test

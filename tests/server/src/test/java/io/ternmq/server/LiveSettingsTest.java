@@ -230,7 +230,7 @@ class LiveSettingsTest {
                     .replaceAll("(?s).*\"token\":\"([^\"]+).*", "$1");
             HttpApi operator = new HttpApi(api.port(), token);
             assertRejected(operator, RETENTION, "1s", 403, "admin");
-            assertThat(setting(operator, RETENTION)).isEqualTo("72h default");
+            assertThat(setting(operator, RETENTION)).isEqualTo("7d default");
         }
     }
 

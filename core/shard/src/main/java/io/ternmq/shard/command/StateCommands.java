@@ -160,12 +160,13 @@ public final class StateCommands {
     public static Command removeTopic(String group, String topic, Outcome<OptionalLong> outcome) {
         return StateCommand.write(outcome, d -> {
             boolean hasOffsets = d.progress().topics(group).contains(topic);
-            boolean isConsumed = hasOffsets || AwaitedTopics.contains(d, group, topic);
+            boolean isHeld = hasOffsets || d.state().table().contains(GroupRows.SUBSCRIPTION.key(group, topic));
+            boolean isConsumed = isHeld || AwaitedTopics.contains(d, group, topic);
             if (!isConsumed && d.state().groups().get(group) == null) {
                 return OptionalLong.empty();
             }
             d.requireSpace(2L * Decision.RECORDS_BYTES);
-            long backlog = hasOffsets ? UnconsumedMessages.discardTopic(d, group, topic) : 0;
+            long backlog = isHeld ? UnconsumedMessages.discardTopic(d, group, topic) : 0;
             AwaitedTopics.remove(d, group, topic);
             d.append(new OffsetsDeleted(group, topic));
             d.progress().discard(group, topic);

@@ -673,7 +673,7 @@ abstract class ConsoleScenarios {
             page.sees("99d");
             page.click("Reset");
             page.click("Reset setting");
-            page.sees("72h");
+            page.sees("7d");
         }
     }
 

@@ -126,4 +126,49 @@ class KafkaGroupExpiryTest {
         }
         assertThat(api.text("GET", "topics?all=true", "")).doesNotContain("%RETRY%unused");
     }
+
+    @Test
+    void aBacklogThatItsTopicKeepsOutlastsTheGroupsTime() throws Exception {
+        start("kafka.offsets-retention=1s");
+        api.text("PUT", "topics/orders", "{\"partitions\": 1, \"attributes\": {\"retention.time\": \"consumed\"}}");
+        try (var producer = new KafkaProducer<>(settings(), new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>("orders", 1, "key", "value")).get();
+        }
+        admin.alterConsumerGroupOffsets("behind", Map.of(FIRST, new OffsetAndMetadata(0)))
+                .all()
+                .get();
+        admin.alterConsumerGroupOffsets("done", Map.of(SECOND, new OffsetAndMetadata(1)))
+                .all()
+                .get();
+
+        awaitExpiry("done");
+
+        assertThat(offsets("behind")).containsKey(FIRST);
+    }
+
+    @Test
+    void theOffsetsOfATopicThatTheMembersHaveLeftExpire() throws Exception {
+        start("kafka.offsets-retention=1s");
+        var subscribed = new TopicPartition("shop.invoices", 0);
+        admin.createTopics(List.of(new NewTopic("orders", 2, (short) 1), new NewTopic(subscribed.topic(), 1, (short) 1)))
+                .all()
+                .get();
+        for (String protocol : List.of("classic", "consumer")) {
+            Map<String, Object> settings = settings();
+            settings.putAll(Map.of("group.id", protocol, "group.protocol", protocol, "enable.auto.commit", false));
+            try (var member = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+                member.subscribe(List.of(subscribed.topic()));
+                await().atMost(PATIENCE).pollInSameThread().until(() -> {
+                    member.poll(Duration.ofMillis(50));
+                    return !member.assignment().isEmpty();
+                });
+                var start = new OffsetAndMetadata(0);
+                member.commitSync(Map.of(subscribed, start, FIRST, start, SECOND, start));
+
+                await().atMost(PATIENCE).until(() -> offsets(protocol).size() < 2);
+
+                assertThat(offsets(protocol)).containsOnlyKeys(subscribed);
+            }
+        }
+    }
 }

@@ -18,7 +18,7 @@ class MetadataHoldsTest {
     private final Catalog catalog = new Catalog();
     private final ShardHandle metadata = ShardHandle.replicated(0, "broker-a", () -> catalog, () -> 0);
     private final MetadataHolds holds =
-            new MetadataHolds(metadata, new LiveSettings(new SettingsReader().settings(), true), 1_000);
+            new MetadataHolds(metadata, new LiveSettings(new SettingsReader().settings(), true));
 
     @Test
     void theHoldsAreUnknownUntilTheTopicsWereCopiedFromACurrentReplicaAndAfterALongOutage() {

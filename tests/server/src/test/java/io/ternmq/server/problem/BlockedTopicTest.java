@@ -1,0 +1,76 @@
+package io.ternmq.server.problem;
+
+import static io.ternmq.admin.problem.ProblemKind.TOPIC_BLOCKED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ternmq.Message;
+import io.ternmq.Producer;
+import io.ternmq.TernMQ;
+import io.ternmq.server.ServerFixture;
+import io.ternmq.server.cli.CommandRun;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class BlockedTopicTest {
+    @TempDir
+    private Path folder;
+
+    @Test
+    void aLowDiskRejectsSendsToTheTopicOfAForgottenGroupAndNoOthers() throws Exception {
+        String[] settings = Stream.concat(Stream.of(SmallDisk.SETTINGS), Stream.of("log.retention-time=1s"))
+                .toArray(String[]::new);
+        try (var lines = new ProblemLines();
+                var disk = new SmallDisk(folder.resolve("disk"));
+                var server = ServerFixture.start(disk.data(), settings);
+                TernMQ mq = TernMQ.open("tern://" + server.address())) {
+            ProblemViews views = ProblemViews.of(server, lines);
+            mq.admin().putTopic("orders", 1);
+            mq.admin().configureGroup("forgotten", group -> group);
+            mq.admin().reset("forgotten", "orders", Instant.EPOCH);
+            Producer producer = mq.producer().attempts(1).open();
+            byte[] body = new byte[500_000];
+            new Random(1).nextBytes(body);
+            for (int i = 0; i < 12; i++) {
+                producer.send(Message.to("orders").body(body));
+            }
+            disk.leaveFree(28);
+            views.awaitBegin(TOPIC_BLOCKED);
+
+            String reason = "the group 'forgotten' has not consumed";
+            assertThatThrownBy(() -> producer.send(Message.to("orders").body("now")))
+                    .hasMessageContaining(reason);
+            assertThatThrownBy(() ->
+                            producer.send(Message.to("orders").body("later").delay(Duration.ofHours(1))))
+                    .hasMessageContaining(reason);
+            var overHttp = new CommandRun();
+            assertThat(views.run(overHttp, "pub orders --body now --timeout 1", true)).isOne();
+            assertThat(overHttp.err()).contains(reason);
+            Map<String, Object> kafka =
+                    Map.of("bootstrap.servers", "127.0.0.1:" + server.server().kafkaPort(), "retries", 0);
+            try (var other = new KafkaProducer<>(kafka, new StringSerializer(), new StringSerializer())) {
+                assertThatThrownBy(() -> other.send(new ProducerRecord<>("orders", "now"))
+                                .get())
+                        .hasMessageContaining(reason);
+                other.send(new ProducerRecord<>("invoices", "accepted")).get();
+            }
+            assertThat(views.http().get("topics/orders").get("messages").intValue())
+                    .isEqualTo(12);
+
+            views.tern("group delete forgotten");
+            views.awaitEnd(TOPIC_BLOCKED);
+            producer.send(Message.to("orders").body("accepted"));
+        }
+    }
+}
