@@ -216,8 +216,7 @@ class HeldBacklogTest {
         fill("small", 2);
         outliveRetention();
 
-        disk.capacity(disk.usedBytes() + shard.log().reservedBytes() + 700_000);
-        fill("clicks", 5);
+        disk.capacity(disk.usedBytes() + shard.log().reservedBytes() + 200_000);
         shard.run(3 * RetentionSimulation.SERVER_MS);
 
         assertThat(shard.read("orders")).hasSize(200);

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A server's retention time deletes only what nobody is owed, whichever client is owed it. */
 @Tag("slow")
 class OwedMessagesTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Duration POLL = Duration.ofMillis(50);
 
     @TempDir

@@ -42,6 +42,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -67,7 +68,7 @@ final class Pairs {
             new Need(
                     "only a server's segments are shared by several teams",
                     Set.of(SERVER, SHARDED, OUTBOX),
-                    Set.of(SHORT_RETENTION)),
+                    Set.of(SHORT_RETENTION, Row.STOPPED_GROUP, Row.LOW_DISK)),
             new Need(
                     "an embedded queue has no connections, and no allocation of partitions",
                     Set.of(SERVER, SHARDED, OUTBOX, POSTGRESQL, MARIADB),
@@ -102,7 +103,7 @@ final class Pairs {
                     Set.of(LOG_CALLS, DEAD_LETTER_CHAIN)));
 
     private static final Map<Row, Row> IMPLIED =
-            Map.of(RATE_LIMIT, FAIR, SHORT_RETENTION, SECOND_TEAM, NEW_LOGIN, JOINED);
+            Map.of(RATE_LIMIT, FAIR, SHORT_RETENTION, SECOND_TEAM, NEW_LOGIN, JOINED, Row.STOPPED_GROUP, SHORT_RETENTION, Row.LOW_DISK, SHORT_RETENTION);
 
     private final Set<List<Row>> unmet = new HashSet<>();
 
@@ -151,8 +152,7 @@ final class Pairs {
     static Set<Row> withImplied(Iterable<Row> chosen) {
         Set<Row> rows = EnumSet.noneOf(Row.class);
         for (Row row : chosen) {
-            rows.add(row);
-            rows.add(IMPLIED.getOrDefault(row, row));
+            Stream.iterate(row, Objects::nonNull, IMPLIED::get).forEach(rows::add);
         }
         return rows;
     }

@@ -57,6 +57,7 @@ final class Program implements AutoCloseable {
     private final Protocols protocols;
     private final MqttSession session;
     private final SecondTeam secondTeam;
+    private final StoppedGroup stopped;
     private final Events events;
     private @Nullable LogCalls logCalls;
     private @Nullable DeadLetterChain chain;
@@ -83,6 +84,7 @@ final class Program implements AutoCloseable {
         broadcast = new Broadcast(run, items);
         session = new MqttSession(run);
         secondTeam = new SecondTeam(run);
+        stopped = new StoppedGroup(run, items);
         audit = new Audit(run, items);
         events = new Events(run, this);
     }
@@ -93,6 +95,8 @@ final class Program implements AutoCloseable {
         Set<Row> once = Set.of(
                 Row.SLOW_HANDLERS,
                 Row.SHORT_RETENTION,
+                Row.STOPPED_GROUP,
+                Row.LOW_DISK,
                 Row.COPY,
                 Row.NEW_LOGIN,
                 Row.MIXED_VERSIONS,
@@ -170,7 +174,8 @@ final class Program implements AutoCloseable {
             case LATE_REQUEST -> List.of(this::sendSomething, this::sendSomething, calls::releaseLateRequests);
             case DEDUPLICATING -> List.of(sends::sendTwice, this::sendSomething);
             case COMPACTED -> List.of(sends::overwrite);
-            case SHORT_RETENTION -> List.of(afterSend(secondTeam::outliveRetention));
+            case SHORT_RETENTION, STOPPED_GROUP -> List.of(afterSend(secondTeam::outliveRetention));
+            case LOW_DISK -> List.of(afterSend(() -> new LowDisk(run).strike(secondTeam)));
             case RESIZED -> List.of(afterSend(topics::resize));
             case FAIR ->
                 List.of(this::pauseOrResumeKey, tenants::changeWeightAndRate, afterSend(tenants::changeHeader));
@@ -206,6 +211,9 @@ final class Program implements AutoCloseable {
     Set<Row> run(List<Step> steps) throws Exception {
         if (run.has(Row.MQTT_SESSION)) {
             session.subscribe();
+        }
+        if (run.has(Row.STOPPED_GROUP)) {
+            stopped.subscribe();
         }
         logCalls = run.has(Row.LOG_CALLS) ? new LogCalls(run) : null;
         chain = run.has(Row.DEAD_LETTER_CHAIN) ? new DeadLetterChain(run) : null;
@@ -312,6 +320,9 @@ final class Program implements AutoCloseable {
         }
         if (chain != null) {
             chain.finish();
+        }
+        if (run.has(Row.STOPPED_GROUP)) {
+            stopped.finish(audit);
         }
         assertThat(run.model.violations()).isEmpty();
         topics.deleteAll();

@@ -82,7 +82,11 @@ enum Row {
     /** An instance of the last release shares the tables, until a step ends the deployment. */
     MIXED_VERSIONS(Kind.EVENT),
     /** The application is deployed with another user. */
-    NEW_LOGIN(Kind.EVENT);
+    NEW_LOGIN(Kind.EVENT),
+    /** A group stays away for longer than the retention time, and only that keeps the ledger's messages. */
+    STOPPED_GROUP(Kind.EVENT, Feature.RETENTION_HOLDS),
+    /** A forgotten group's backlog leaves the disk low. */
+    LOW_DISK(Kind.EVENT);
 
     enum Kind {
         ENGINE,

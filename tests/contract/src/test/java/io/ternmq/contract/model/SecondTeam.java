@@ -38,21 +38,21 @@ final class SecondTeam extends Part {
         asPayroll(mq -> {
             Producer producer = mq.producer().timeout(PATIENCE).open();
             try (Receiver receiver = mq.receiver(topic, topic).open()) {
-                eventually(
-                        () -> { // retention may be quicker than the receiver
-                            producer.send(Message.to(topic).body("salary"));
-                            List<Lease> leases = receiver.receive(32, Duration.ofMinutes(1), Duration.ofSeconds(1));
-                            assertThat(leases)
-                                    .as("%s: the second team's messages", Rule.THE_HEALTHY_GO_ON)
-                                    .isNotEmpty();
-                            leases.forEach(Lease::ack);
-                        });
+                producer.send(Message.to(topic).body("salary"));
+                eventually(() -> {
+                    List<Lease> leases = receiver.receive(32, Duration.ofMinutes(1), Duration.ofSeconds(1));
+                    assertThat(leases)
+                            .as("%s: the second team's messages", Rule.THE_HEALTHY_GO_ON)
+                            .isNotEmpty();
+                    leases.forEach(Lease::ack);
+                });
             }
         });
     }
 
     /** Sends until retention has deleted the first of these messages, and so has moved whatever must stay. */
     void outliveRetention() {
+        String topic = this.topic + "-log"; // without a group, which would hold it
         run.admin().putTopic(topic, 1);
         asPayroll(mq -> {
             Producer producer = mq.producer().timeout(PATIENCE).open();

@@ -57,6 +57,9 @@ final class Server implements AutoCloseable {
     Server(Set<Row> rows, Path folder, AtomicReference<Link.@Nullable Fault> armed) throws Exception {
         this.rows = rows;
         this.folder = Files.createDirectories(folder);
+        if (rows.contains(Row.LOW_DISK)) {
+            LowDisk.mount(folder);
+        }
         boolean hasLinks = rows.contains(Row.LOST_RESPONSE) || rows.contains(Row.LATE_REQUEST);
         host = hasLinks ? LINKED_HOST : "127.0.0.1";
         provider = rows.contains(Row.EXPIRING_LOGIN) ? new Provider() : null;
@@ -186,6 +189,10 @@ final class Server implements AutoCloseable {
         return port - 3;
     }
 
+    Path folder() {
+        return folder;
+    }
+
     Path backups() {
         return folder.resolve("backups");
     }
@@ -225,11 +232,14 @@ final class Server implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         links.forEach(Link::close);
         server.close();
         if (provider != null) {
             provider.close();
+        }
+        if (rows.contains(Row.LOW_DISK)) {
+            LowDisk.unmount(folder);
         }
     }
 }

@@ -22,11 +22,8 @@ final class Topics extends Part {
         if (run.has(Row.COMPACTED)) {
             attributes.putAll(
                     Map.of("cleanup.policy", "compact", "segment.ms", "200", "min.cleanable.dirty.ratio", "0"));
-        } else if (run.has(Row.SHORT_RETENTION)) {
+        } else if (run.has(Row.SHORT_RETENTION) && !run.has(Row.STOPPED_GROUP)) {
             attributes.put("retention.time", "1d");
-        }
-        if (run.has(Row.SHORT_RETENTION)) {
-            run.admin().putTopic(run.admin().deadLetterTopic(run.group), 1, Map.of("retention.time", "1d"));
         }
         // A lane opens with its consumer only if the topic exists. Otherwise, the first send may create it.
         boolean isNeeded =

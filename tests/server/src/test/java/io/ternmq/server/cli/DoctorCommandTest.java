@@ -145,8 +145,8 @@ class DoctorCommandTest {
     @Test
     void nothingTouchesTheDirectoryOfANewerVersion() throws Exception {
         Path data = Files.createDirectory(folder.resolve("data"));
-        Files.writeString(data.resolve("format"), "6\n");
-        String reason = "has feature level 7 (expected: at most 6; it was written by a newer TernMQ)";
+        Files.writeString(data.resolve("format"), "7\n");
+        String reason = "has feature level 8 (expected: at most 7; it was written by a newer TernMQ)";
         var tern = new CommandRun();
 
         assertThat(tern.run("server", "--data", data.toString())).isEqualTo(ExitStatus.FAILED);

@@ -35,11 +35,11 @@ class UpgradeCommandTest {
         try (var server = ServerFixture.start(folder)) {
             var tern = new ServerCommands(server.address());
             tern.succeed("upgrade status");
-            assertThat(tern.out()).contains("feature level 6, the newest");
+            assertThat(tern.out()).contains("feature level 7, the newest");
             tern.succeed("upgrade finalize");
             assertThat(tern.out()).contains("nothing to change");
         }
-        assertThat(folder.resolve("format")).hasContent("5");
+        assertThat(folder.resolve("format")).hasContent("6");
     }
 
     @ParameterizedTest
@@ -52,12 +52,16 @@ class UpgradeCommandTest {
                 TernMQ mq = PatientClient.open("tern://" + server.address())) {
             var tern = new ServerCommands(server.address());
             tern.succeed("cluster add-shard --shards 2");
+            tern.succeed("group create stopped");
+            tern.succeed("topic create waiting");
+            tern.succeed("group reset stopped --topic waiting --to earliest");
             tern.succeed("doctor");
             assertThat(tern.out())
-                    .containsPattern("warn +upgrade +feature level 2 of 6")
+                    .containsPattern("warn +retention .* stopped \\(lag 0")
+                    .containsPattern("warn +upgrade +feature level 2 of 7")
                     .contains("tern upgrade finalize");
-            tern.fail("upgrade finalize --level 7");
-            assertThat(tern.err()).contains("level: 7 (expected: at most 6");
+            tern.fail("upgrade finalize --level 8");
+            assertThat(tern.err()).contains("level: 8 (expected: at most 7");
             assertThat(mq.admin().featureLevel()).isEqualTo(2);
             assertThat(folder.resolve("format")).doesNotExist();
 
@@ -66,22 +70,22 @@ class UpgradeCommandTest {
                 case "java" -> assertThat(mq.admin().finalizeUpgrade()).isTrue();
                 default ->
                     assertThat(new HttpApi(server.server().httpPorts().get(0), "")
-                                    .json("PUT", "cluster/upgrade", "{\"level\": 6}")
+                                    .json("PUT", "cluster/upgrade", "{\"level\": 7}")
                                     .path("level")
                                     .asInt())
-                            .isEqualTo(6);
+                            .isEqualTo(7);
             }
 
-            assertThat(mq.admin().featureLevel()).isEqualTo(6);
+            assertThat(mq.admin().featureLevel()).isEqualTo(7);
             tern.fail("upgrade finalize --level 2");
-            assertThat(tern.err()).contains("level: 2 (expected: at least 6");
+            assertThat(tern.err()).contains("level: 2 (expected: at least 7");
             tern.succeed("audit");
             assertThat(tern.out()).contains("upgrade finalize");
         }
         try (var server = ServerFixture.start(folder, port, "grpc.enabled=false", "feature.level=2")) {
             var tern = new ServerCommands(server.address());
             tern.succeed("upgrade status");
-            assertThat(tern.out()).contains("feature level 6");
+            assertThat(tern.out()).contains("feature level 7");
         }
     }
 
@@ -125,7 +129,7 @@ class UpgradeCommandTest {
             assertThat(data.resolve("format")).hasContent("2");
             assertThat(mq.admin().finalizeUpgrade()).isTrue();
         }
-        assertThat(data.resolve("format")).hasContent("5");
+        assertThat(data.resolve("format")).hasContent("6");
     }
 
     @Test

@@ -223,7 +223,7 @@ class ClusterProblemsTest {
         assertThat(views(0).http().text("GET", "problems", "")).doesNotContain("task-failed");
         assertThat(nodes[2].output()).doesNotContain("monitor.problems");
         for (String command : List.of("upgrade status", "upgrade finalize")) {
-            assertThat(views(0).tern(command)).contains("level 6 needs a newer version on every node");
+            assertThat(views(0).tern(command)).contains("level 7 needs a newer version on every node");
         }
 
         // The older node logs this problem in its own words, and notifies by its own rules.

@@ -82,6 +82,7 @@ public final class NodeProblems {
         ofLedShards.watch(() -> ledShards()
                 .flatMap(shard -> new ShardConditions(shard, settings).ofCluster().stream())
                 .toList());
+        ofLedShards.watch(() -> ShardConditions.ofRetention(ledShards().toList()));
         ofLedShards.watch(this::stalls);
         ofLedShards.watch(this::openAccess);
         ofLedShards.watch(() -> failedBackups(services));

@@ -1,11 +1,14 @@
 package io.ternmq.node.admin.local;
 
 import io.ternmq.admin.HealthProblem;
+import io.ternmq.admin.Merges;
 import io.ternmq.admin.problem.ClusterRules;
 import io.ternmq.admin.problem.GroupRules;
 import io.ternmq.admin.problem.NodeRules;
 import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.admin.problem.RetentionRules;
+import io.ternmq.admin.problem.RetentionRules.Loss;
+import io.ternmq.admin.problem.RetentionRules.OverdueBacklog;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.Follower;
 import io.ternmq.node.LocalShard;
@@ -53,8 +56,6 @@ record ShardConditions(LocalShard shard, AdminSettings settings) {
         Broker broker = shard.broker();
         List<HealthProblem> problems = new ArrayList<>(ofLog());
         problems.addAll(GroupRules.permitsStalled(broker.shard().leases().permitStalls()));
-        problems.addAll(RetentionRules.overdue(broker.shard().overdue()));
-        problems.addAll(RetentionRules.lost(ExpiredCounts.recent(broker.catalog().table()), broker.timeMs()));
         long aheadMs = broker.timeAheadMs();
         if (aheadMs > ClusterRules.SKEW_MS_MAX) {
             problems.add(
@@ -77,6 +78,19 @@ record ShardConditions(LocalShard shard, AdminSettings settings) {
             problems.add(ProblemKind.KEY_MISMATCH.at("other nodes", keyProblem));
         }
         return problems;
+    }
+
+    /** Returns what retention keeps for groups and has taken from them, with one problem for a group in all shards. */
+    static List<HealthProblem> ofRetention(List<LocalShard> shards) {
+        List<OverdueBacklog> overdue = new ArrayList<>();
+        List<Loss> losses = new ArrayList<>();
+        long nowMs = 0;
+        for (LocalShard shard : shards) {
+            overdue.addAll(shard.broker().shard().overdue());
+            losses.addAll(ExpiredCounts.recent(shard.broker().catalog().table()));
+            nowMs = Math.max(nowMs, shard.timeMs());
+        }
+        return Merges.concat(RetentionRules.overdue(overdue), RetentionRules.lost(losses, nowMs));
     }
 
     /** Names no topic, because a topic's name is not for everyone who may read the health. */
