@@ -16,14 +16,19 @@ import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.retention.HeldTopics;
 import io.ternmq.shard.state.GroupRows;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Time deletes only what nobody is owed. */
@@ -246,6 +251,36 @@ class HeldBacklogTest {
                 .satisfies(problem -> assertThat(problem.detail()).contains("2 messages", "billing", "short"));
         assertThat(RetentionRules.lost(losses, shard.clock.time() + 24 * 60 * MINUTE_MS))
                 .isEmpty();
+    }
+
+    /** Prints the CPU time of a pass of retention, beside that for topics that keep their messages for ever. */
+    @ParameterizedTest
+    @Tag("soak")
+    @CsvSource({"1000, false", "1000, true", "10000, false", "10000, true"})
+    void manyHeldTopicsCauseNoWritesAndLetOtherMessagesExpire(int topicCount, boolean isHeld) {
+        for (int i = 0; i < topicCount; i++) {
+            shard.ask(ShardFixture.put("topic-" + i, 1, isHeld ? Map.of() : Map.of("retention.time", "forever")));
+            reset("forgotten", "topic-" + i, 0);
+            for (int sent = 0; sent < 10; sent++) {
+                shard.send("topic-" + i, "order");
+            }
+        }
+        outliveRetention();
+        shard.run(60 * MINUTE_MS);
+        long end = shard.log().endPosition();
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long beganNanos = threads.getCurrentThreadCpuTime();
+
+        int intervalCount = 100;
+        for (int i = 0; i < intervalCount; i++) {
+            shard.run(MINUTE_MS / 6);
+        }
+
+        double passMs = (threads.getCurrentThreadCpuTime() - beganNanos) / 1e6 / intervalCount;
+        System.out.printf(Locale.ROOT, "%d topics, held: %b: %.1f ms in 10 s%n", topicCount, isHeld, passMs);
+        assertThat(shard.log().endPosition()).isEqualTo(end);
+        assertThat(shard.shard().overdue()).hasSize(isHeld ? topicCount : 0);
+        assertThat(RetentionRules.overdue(shard.shard().overdue())).hasSize(isHeld ? 1 : 0);
     }
 
     /** Lets other traffic come and expire. */

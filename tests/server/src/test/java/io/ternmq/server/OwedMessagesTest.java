@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -221,7 +222,9 @@ class OwedMessagesTest {
     private void send(String topic, int count) {
         var producer = mq.producer().selector(QueueSelectors.inTurn()).open();
         for (int i = 0; i < count; i++) {
-            producer.send(Message.to(topic).body("x".repeat(topic.startsWith("clicks") ? 30_000 : 10)));
+            byte[] body = new byte[topic.startsWith("clicks") ? 30_000 : 10];
+            new Random(i).nextBytes(body); // so that compression does not keep it from filling segments
+            producer.send(Message.to(topic).body(body));
         }
     }
 
