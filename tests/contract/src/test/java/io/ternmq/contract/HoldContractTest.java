@@ -63,11 +63,6 @@ class HoldContractTest {
     @EnumSource(names = {"MEMORY", "SERVER", "SHARDS", "POSTGRESQL", "MARIADB"})
     @interface OnEachEngine {}
 
-    @Retention(RetentionPolicy.RUNTIME)
-    @ParameterizedTest
-    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
-    @interface OnEachDatabase {}
-
     private void open(Setup setup) throws Exception {
         if (!QUEUES.containsKey(setup)) {
             QUEUES.put(setup, start(setup));
@@ -173,7 +168,7 @@ class HoldContractTest {
         eventually(() -> assertThat(stored(topic)).isZero());
     }
 
-    @OnEachDatabase
+    @OnEachEngine
     void startingBehindMessagesDoesNotConsumeThemUntilAGroupIsResetToThem(Setup setup) throws Exception {
         open(setup);
         send(topic, 6);
@@ -188,7 +183,7 @@ class HoldContractTest {
         eventually(() -> assertThat(stored(topic)).isZero());
     }
 
-    @OnEachDatabase
+    @OnEachEngine
     void messagesBeforeTheFirstGroupsStartGoOnceAnotherHasConsumedThem(Setup setup) throws Exception {
         open(setup);
         send(topic, 6);
@@ -206,7 +201,7 @@ class HoldContractTest {
         eventually(() -> assertThat(stored(topic)).isZero());
     }
 
-    @OnEachDatabase
+    @OnEachEngine
     void aLimitThatDeletesUnconsumedMessagesIsAProblem(Setup setup) throws Exception {
         open(setup);
         send(topic, 6);

@@ -174,7 +174,7 @@ class UpgradeCommandTest {
             nodes.get(2).awaitReady();
             await().atMost(TestNode.TIMEOUT).untilAsserted(() -> tern.succeed("upgrade finalize"));
             await().atMost(TestNode.TIMEOUT)
-                    .untilAsserted(() -> assertThat(folder.resolve("n2/format")).hasContent("5"));
+                    .untilAsserted(() -> assertThat(folder.resolve("n2/format")).hasContent("6"));
             await().atMost(TestNode.TIMEOUT).untilAsserted(() -> tern.succeed("list orders --json"));
             assertThat(tern.out()).contains("before");
 

@@ -55,7 +55,7 @@ class BlockedTopicTest {
                             producer.send(Message.to("orders").body("later").delay(Duration.ofHours(1))))
                     .hasMessageContaining(reason);
             var overHttp = new CommandRun();
-            assertThat(views.run(overHttp, "pub orders --body now --timeout 1", true)).isOne();
+            assertThat(views.run(overHttp, "pub orders --body now", true)).isOne();
             assertThat(overHttp.err()).contains(reason);
             Map<String, Object> kafka =
                     Map.of("bootstrap.servers", "127.0.0.1:" + server.server().kafkaPort(), "retries", 0);
