@@ -15,7 +15,7 @@ import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.retention.Expiry;
 import io.ternmq.shard.retention.FullDiskRoll;
 import io.ternmq.shard.retention.HeldTopics;
-import io.ternmq.shard.retention.Holds;
+import io.ternmq.shard.retention.GroupHolds;
 import io.ternmq.shard.retention.OverdueBacklogs;
 import io.ternmq.shard.retention.PeerGroups;
 import io.ternmq.shard.retention.PrefixTrim;
@@ -51,7 +51,7 @@ final class RetentionTask {
     private final ShardState state;
     private final Compaction compaction;
     private final ShardListener listener;
-    private final Holds holds;
+    private final GroupHolds holds;
     private final OverdueBacklogs backlogs;
     private final ExpiredCounts expired;
     private final Expiry expiry;
@@ -89,7 +89,7 @@ final class RetentionTask {
         this.state = state;
         this.compaction = compaction;
         this.listener = listener;
-        this.holds = new Holds(log, state, progress);
+        this.holds = new GroupHolds(log, state, progress);
         this.backlogs = new OverdueBacklogs(log);
         this.expired = new ExpiredCounts(log.queues(), holds, listener::messagesExpired);
         this.expiry = new Expiry(

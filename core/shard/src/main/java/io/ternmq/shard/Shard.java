@@ -39,7 +39,7 @@ import io.ternmq.shard.retention.HeldTopics;
 import io.ternmq.shard.retention.PeerGroups;
 import io.ternmq.shard.retention.ResolvedLetters;
 import io.ternmq.shard.state.FirstReads;
-import io.ternmq.shard.state.StoredRetention;
+import io.ternmq.shard.state.ConfiguredRetention;
 import io.ternmq.shard.tail.LogTail;
 import io.ternmq.shard.tail.QueueWatch;
 import io.ternmq.shard.tail.TailCursor;
@@ -175,10 +175,10 @@ public final class Shard implements AutoCloseable {
 
     /** Stores the configured retention time with the data, for the processes that lack the setting. Thread-safe. */
     public void storeRetention(long timeMs) {
-        if (!StoredRetention.timeMs(catalog.table()).equals(OptionalLong.of(timeMs))) {
+        if (!ConfiguredRetention.timeMs(catalog.table()).equals(OptionalLong.of(timeMs))) {
             // If this fails, for example on a full disk, the next start stores it.
             boolean unused =
-                    submit(StateCommands.put(StoredRetention.TIME_MS, Long.toString(timeMs), Outcome.ignored()));
+                    submit(StateCommands.put(ConfiguredRetention.TIME_MS, Long.toString(timeMs), Outcome.ignored()));
         }
     }
 

@@ -8,10 +8,10 @@ import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.LateStarts;
+import io.ternmq.shard.command.LateStartRows;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.shard.command.Subscriptions;
+import io.ternmq.shard.command.SubscriptionRows;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.retention.HeldTopics;
@@ -79,7 +79,7 @@ class HeldBacklogTest {
 
     @Test
     void aGroupHoldsFromItsSubscriptionUntilItIsDeleted() {
-        shard.<Boolean>ask(outcome -> Subscriptions.command("billing", List.of("orders", "later"), outcome));
+        shard.<Boolean>ask(outcome -> SubscriptionRows.command("billing", List.of("orders", "later"), outcome));
         shard.topic("later", 1);
         fill("orders", 3);
         fill("later", 3);
@@ -175,7 +175,7 @@ class HeldBacklogTest {
         commit("billing", "jobs", 5);
         shard.run(MINUTE_MS);
         assertThat(shard.read("jobs")).isEmpty();
-        assertThat(shard.shard().catalog().table().count(LateStarts.TYPE)).isZero();
+        assertThat(shard.shard().catalog().table().count(LateStartRows.TYPE)).isZero();
     }
 
     @ParameterizedTest
@@ -185,7 +185,7 @@ class HeldBacklogTest {
         fill("jobs", 5);
         shard.shard().firstReads().onRead(topic.queueNo(0), true, shard.clock.time()); // somebody looks
         shard.<Long>ask(
-                outcome -> StateCommand.read(outcome, decision -> LateStarts.askForOffset(decision, "billing", "jobs", 0)));
+                outcome -> StateCommand.read(outcome, decision -> LateStartRows.askForOffset(decision, "billing", "jobs", 0)));
         shard.shard().firstReads().onRead(topic.queueNo(0), isReadAfterwards, shard.clock.time());
         shard.run(5 * MINUTE_MS);
         shard.shard().firstReads().onRead(topic.queueNo(0), true, shard.clock.time()); // and looks again

@@ -27,7 +27,6 @@ import io.ternmq.node.messaging.Messaging;
 import io.ternmq.runtime.CallbackThread;
 import io.ternmq.runtime.message.EpochMillis;
 import io.ternmq.runtime.read.LatestStart;
-import io.ternmq.shard.command.Subscriptions;
 import io.ternmq.spi.OpenOptions;
 import java.time.Duration;
 import java.time.Instant;
@@ -241,20 +240,14 @@ final class EmbeddedEngine implements Engine {
         creations.add(topics.getOrCreateGroup(memberOptions.group()));
         memberOptions.topics().keySet().forEach(topic -> creations.add(topics.getOrCreate(topic)));
         return Futures.all(creations)
-                .thenCompose(created -> subscribe(memberOptions))
-                .thenCompose(subscribed -> LatestStart.skipExisting(this, memberOptions, Duration.ZERO))
+                .thenCompose(created -> LatestStart.skipExisting(this, memberOptions, Duration.ZERO))
                 .thenApply(begun -> {
+                    if (memberOptions.mode() != MemberOptions.Mode.BROADCAST) {
+                        access.subscribe(memberOptions.group(), memberOptions.topics().keySet());
+                    }
                     members.add(memberOptions.group(), member, events);
                     return member;
                 });
-    }
-
-    /** Makes the group hold its topics, even if this member never receives. */
-    private CompletableFuture<Boolean> subscribe(MemberOptions member) {
-        return member.mode() == MemberOptions.Mode.BROADCAST
-                ? CompletableFuture.completedFuture(false)
-                : access.request(
-                        outcome -> Subscriptions.command(member.group(), member.topics().keySet(), outcome));
     }
 
     @Override

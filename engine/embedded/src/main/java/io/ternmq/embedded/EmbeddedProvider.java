@@ -15,7 +15,7 @@ import io.ternmq.runtime.CallbackThread;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.runtime.FileAddress;
 import io.ternmq.shard.Shard;
-import io.ternmq.shard.state.StoredRetention;
+import io.ternmq.shard.state.ConfiguredRetention;
 import io.ternmq.spi.Address;
 import io.ternmq.spi.EngineProvider;
 import io.ternmq.spi.OpenOptions;
@@ -90,7 +90,7 @@ public final class EmbeddedProvider implements EngineProvider {
             if (settings.isRetentionSet()) {
                 shard.storeRetention(settings.retention().toMillis());
             } else {
-                StoredRetention.timeMs(shard.catalog().table())
+                ConfiguredRetention.timeMs(shard.catalog().table())
                         .ifPresent(timeMs -> shard.setLimits(settings.shard(timeMs)));
             }
             EmbeddedShardAccess access = new EmbeddedShardAccess(shard, time, callbacks);

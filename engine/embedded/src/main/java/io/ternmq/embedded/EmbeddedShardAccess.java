@@ -9,7 +9,9 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.command.SubscriptionRows;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -57,6 +59,11 @@ final class EmbeddedShardAccess implements AutoCloseable {
     void awaitRound() {
         this.<Boolean>request(outcome -> StateCommands.readProgress(progress -> true, outcome))
                 .join();
+    }
+
+    /** Makes a group hold its topics, even if its members never receive. Does not block. */
+    void subscribe(String group, Set<String> topics) {
+        submitEventually(SubscriptionRows.command(group, topics, new CommandFuture<>()));
     }
 
     /** Removes a member from its canary lanes. Never blocks or fails, because a member's close must not. */

@@ -10,7 +10,7 @@ import io.ternmq.node.ShardHandle;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateTable;
-import io.ternmq.shard.state.StoredRetention;
+import io.ternmq.shard.state.ConfiguredRetention;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -59,7 +59,7 @@ public final class LiveSettings {
     }
 
     static StateKey<String> storedKey(Setting<?> setting) {
-        return StoredRetention.SETTINGS.key(setting.key());
+        return ConfiguredRetention.SETTINGS.key(setting.key());
     }
 
     public ServerConfig current() {
@@ -129,7 +129,7 @@ public final class LiveSettings {
         for (Setting<?> setting : ServerSetting.live()) {
             found.compute(setting, (same, absent) -> table.get(storedKey(setting)));
         }
-        OptionalLong retentionMs = StoredRetention.timeMs(table);
+        OptionalLong retentionMs = ConfiguredRetention.timeMs(table);
         if (!isLoaded || !found.equals(stored) || !retentionMs.equals(storedRetentionMs)) {
             stored = found;
             storedRetentionMs = retentionMs;

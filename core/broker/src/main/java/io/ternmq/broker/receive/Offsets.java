@@ -17,7 +17,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AwaitedTopics;
-import io.ternmq.shard.command.LateStarts;
+import io.ternmq.shard.command.LateStartRows;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
@@ -105,7 +105,7 @@ public final class Offsets {
         client.principal().requireViewGroup(group);
         client.submit(
                 StateCommand.read(
-                        new LoopCallback<>(client, callback), d -> LateStarts.askForOffset(d, group, topic, queueId)),
+                        new LoopCallback<>(client, callback), d -> LateStartRows.askForOffset(d, group, topic, queueId)),
                 callback);
     }
 

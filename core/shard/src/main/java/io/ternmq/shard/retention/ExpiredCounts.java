@@ -34,7 +34,7 @@ public final class ExpiredCounts {
     private static final Pair REST = new Pair("_rest", "_rest");
 
     private final QueueIndex queues;
-    private final Holds holds;
+    private final GroupHolds holds;
     private final Consumer<List<Loss>> listener;
     private final Map<Pair, Long> counts = new ConcurrentHashMap<>();
 
@@ -49,7 +49,7 @@ public final class ExpiredCounts {
         long of(Topic topic, int queueId);
     }
 
-    public ExpiredCounts(QueueIndex queues, Holds holds, Consumer<List<Loss>> listener) {
+    public ExpiredCounts(QueueIndex queues, GroupHolds holds, Consumer<List<Loss>> listener) {
         this.queues = queues;
         this.holds = holds;
         this.listener = listener;

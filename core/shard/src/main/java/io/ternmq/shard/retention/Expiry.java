@@ -75,7 +75,7 @@ public final class Expiry {
     private final LongFunction<LongUnaryOperator> agesAt;
     private final ExpiredCounts expired;
     private final Compaction compaction;
-    private final Holds holds;
+    private final GroupHolds holds;
     private final OverdueBacklogs backlogs;
     private final AuditRetention audit;
     private final Set<Integer> sweptQueueNos = new HashSet<>();
@@ -134,7 +134,7 @@ public final class Expiry {
             ShardState state,
             long segmentBytes,
             LongFunction<LongUnaryOperator> agesAt,
-            Holds holds,
+            GroupHolds holds,
             OverdueBacklogs backlogs,
             ExpiredCounts expired,
             Compaction compaction) {
@@ -544,7 +544,7 @@ public final class Expiry {
     /** @param now the topic's current hold; null if it does not matter */
     private boolean hasGoneBack(TopicTally tally, @Nullable Hold now) {
         boolean needsConsumption =
-                tally.retention().untilConsumed() || Holds.keepsUnresolved(tally.topic().name());
+                tally.retention().untilConsumed() || GroupHolds.keepsUnresolved(tally.topic().name());
         return now != null
                 && IntStream.range(0, tally.topic().queueCount()).anyMatch(queueId -> {
                     QueueTally queue = tally.find(queueId);

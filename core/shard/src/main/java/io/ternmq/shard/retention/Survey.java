@@ -229,7 +229,7 @@ final class Survey {
         long consumed = hold.consumed(nextQueueId);
         if (topic.retention().untilConsumed()) {
             return consumed;
-        } else if (!Holds.keepsUnresolved(topic.topic().name())) {
+        } else if (!GroupHolds.keepsUnresolved(topic.topic().name())) {
             return hold.offset(nextQueueId);
         }
         long resolved =

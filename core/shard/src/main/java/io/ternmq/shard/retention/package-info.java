@@ -3,7 +3,7 @@
  * the log's segments.
  * <pre>
  *   Expiry              deletes messages: it advances the first offsets of queues, by a record
- *     Holds                 finds what the groups are still owed, which the server's retention time does not delete
+ *     GroupHolds            finds what the groups are still owed, which the server's retention time does not delete
  *     OverdueBacklogs       reports what is kept only for them, and blocks its topics when the disk is low
  *     Survey (background)   counts each queue's retained bytes, and finds its expired messages
  *   SegmentReclaimer    returns the space

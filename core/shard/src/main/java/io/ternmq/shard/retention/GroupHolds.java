@@ -9,7 +9,7 @@ import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
-import io.ternmq.shard.command.LateStarts;
+import io.ternmq.shard.command.LateStartRows;
 import io.ternmq.shard.record.ParkedLeaseState;
 import io.ternmq.shard.state.GroupRows;
 import io.ternmq.shard.state.PendingProgress;
@@ -28,14 +28,14 @@ import java.util.function.Consumer;
  * Finds the messages that this shard's groups are still owed. The server's retention time deletes none of them. A group
  * holds a topic from its subscription on, and its retry topic always. Shard thread only.
  */
-public final class Holds {
+public final class GroupHolds {
     private static final int SWEPT_ROWS_MAX = 256;
 
     private final CommitLog log;
     private final ShardState state;
     private final PendingProgress progress;
 
-    public Holds(CommitLog log, ShardState state, PendingProgress progress) {
+    public GroupHolds(CommitLog log, ShardState state, PendingProgress progress) {
         this.log = log;
         this.state = state;
         this.progress = progress;
@@ -97,7 +97,7 @@ public final class Holds {
                 return hold.withGroupFromStart(group);
             }
         }
-        boolean hasLateStarts = state.table().count(LateStarts.TYPE) > 0;
+        boolean hasLateStarts = state.table().count(LateStartRows.TYPE) > 0;
         for (int queueId = 0; hasLateStarts && queueId < topic.queueCount(); queueId++) {
             if (hasSkippedMessages(topic.queueNo(queueId))) {
                 hold.markLateStart(queueId);
@@ -107,7 +107,7 @@ public final class Holds {
     }
 
     private boolean hasSkippedMessages(int queueNo) {
-        Long start = state.table().get(LateStarts.key(queueNo));
+        Long start = state.table().get(LateStartRows.key(queueNo));
         return start != null
                 && Holes.skip(log.queues(), queueNo, log.queues().minOffset(queueNo)) < start;
     }
@@ -160,7 +160,7 @@ public final class Holds {
     /** Forgets the reads of deleted queues, and some of the late starts whose messages are gone. */
     public void sweep(Consumer<Command> executor) {
         progress.firstReads().retain(state.topics()::isLive);
-        List<StateKey<Long>> ended = state.table().keys(LateStarts.TYPE).stream()
+        List<StateKey<Long>> ended = state.table().keys(LateStartRows.TYPE).stream()
                 .filter(key -> {
                     int queueNo = Integer.parseInt(key.name(0));
                     return !state.topics().isLive(queueNo)

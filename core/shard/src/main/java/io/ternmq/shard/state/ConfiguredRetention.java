@@ -10,13 +10,13 @@ import java.util.OptionalLong;
  * The retention time that was last configured for this data. It applies when a process without that setting opens the
  * data, such as a restored server or a promoted standby.
  */
-public final class StoredRetention {
+public final class ConfiguredRetention {
     /** By name, the settings that the metadata shard stores, as text. Every version ignores the names that it lacks. */
     public static final StateType<String> SETTINGS = StateType.of(StateKind.LIVE_SETTING, String.class);
 
     public static final StateKey<String> TIME_MS = SETTINGS.key("configured-retention-ms");
 
-    private StoredRetention() {}
+    private ConfiguredRetention() {}
 
     /** Thread-safe. */
     public static OptionalLong timeMs(StateTable metadata) {
