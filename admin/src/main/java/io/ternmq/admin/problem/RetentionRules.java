@@ -52,7 +52,8 @@ public final class RetentionRules {
         /** Returns the reason for rejecting a send to the topic. */
         public String rejection(String shortage) {
             return "the topic '" + topic + "' rejects sends, because " + shortage + " and " + describe(affected())
-                    + "; " + GroupRules.problem(ProblemKind.TOPIC_BLOCKED, affected()).remedy();
+                    + "; "
+                    + GroupRules.problem(ProblemKind.TOPIC_BLOCKED, affected()).remedy();
         }
 
         private AffectedMessages affected() {

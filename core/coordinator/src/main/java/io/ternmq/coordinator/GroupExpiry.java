@@ -112,7 +112,8 @@ final class GroupExpiry {
                 && topic.retention().timeMs() == TopicRetention.UNLIMITED
                 && IntStream.range(0, topic.queueCount()).anyMatch(queueId -> {
                     int queueNo = topic.queueNo(queueId);
-                    long next = Math.max(queues.minOffset(queueNo), decision.progress().get(group, name, queueId));
+                    long next = Math.max(
+                            queues.minOffset(queueNo), decision.progress().get(group, name, queueId));
                     return Holes.skip(queues, queueNo, next) < decision.nextOffset(queueNo);
                 });
     }

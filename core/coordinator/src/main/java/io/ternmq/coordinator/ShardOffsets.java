@@ -222,15 +222,20 @@ sealed interface ShardOffsets {
      * @param deletesRetryTopic whether to delete the group's unused retry topic in that case
      * @param topics those that the group holds in any shard; null from version 0.5
      */
-    record CheckGroupExpiry(String group, boolean deletesRetryTopic, @Nullable List<String> topics) implements ShardOffsets, ShardRequest<Boolean> {
+    record CheckGroupExpiry(
+            String group,
+            boolean deletesRetryTopic,
+            @Nullable List<String> topics) implements ShardOffsets, ShardRequest<Boolean> {
         @Override
         public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {
             client.principal().requireOperator();
             client.submit(
                     StateCommand.write(new LoopCallback<>(client, callback), decision -> {
                         boolean mayExpire = GroupExpiry.isKafkaOnly(shard, decision, group)
-                                && (topics == null ? decision.progress().topics(group) : topics).stream()
-                                        .noneMatch(topic -> GroupExpiry.hasKeptBacklog(shard, decision, group, topic));
+                                && (topics == null ? decision.progress().topics(group) : topics)
+                                        .stream()
+                                                .noneMatch(topic ->
+                                                        GroupExpiry.hasKeptBacklog(shard, decision, group, topic));
                         if (mayExpire && deletesRetryTopic) {
                             decision.requireSpace(Decision.RECORDS_BYTES);
                             decision.state()
@@ -254,7 +259,8 @@ sealed interface ShardOffsets {
      *
      * @param deletes whether to delete them in that case
      */
-    record CheckTopicExpiry(String group, String topic, boolean deletes) implements ShardOffsets, ShardRequest<Boolean> {
+    record CheckTopicExpiry(String group, String topic, boolean deletes)
+            implements ShardOffsets, ShardRequest<Boolean> {
         @Override
         public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {
             client.principal().requireOperator();

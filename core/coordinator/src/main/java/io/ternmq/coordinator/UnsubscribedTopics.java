@@ -60,7 +60,8 @@ final class UnsubscribedTopics {
             return; // its subscriptions are not known
         }
         Map<String, Long> unsubscribed = heldBy(group);
-        members.forEach(member -> unsubscribed.keySet().removeAll(member.partitions().keySet()));
+        members.forEach(
+                member -> unsubscribed.keySet().removeAll(member.partitions().keySet()));
         for (StateKey<Unsubscribed> key : table().keys(TYPE, group)) {
             if (!unsubscribed.containsKey(key.name(1))) {
                 write(decision -> decision.delete(key));
@@ -75,8 +76,10 @@ final class UnsubscribedTopics {
         if (known == null || known.offsetSum != offsetSum) {
             write(decision -> GroupExpiry.note(decision, key, new Unsubscribed(decision.nowMs(), offsetSum)));
         } else if (shard.broker().shard().retentionAgeMs(known.sinceMs) >= retentionMs
-                && !askAll(new ShardOffsets.CheckTopicExpiry(group, topic, false)).contains(false)
-                && !askAll(new ShardOffsets.CheckTopicExpiry(group, topic, true)).contains(false)) {
+                && !askAll(new ShardOffsets.CheckTopicExpiry(group, topic, false))
+                        .contains(false)
+                && !askAll(new ShardOffsets.CheckTopicExpiry(group, topic, true))
+                        .contains(false)) {
             LOG.info(
                     "Deleted the offsets of the group '{}' in the topic '{}': unsubscribed for kafka.offsets-retention",
                     NameEscaping.unescapeGroup(group),

@@ -66,7 +66,12 @@ public record LogSettings(
      * @param sparesBacklogs whether {@code bytesMax} deletes only what nobody is owed, because no user has chosen it
      */
     public record RetentionPolicy(
-            long ageMs, long bytesMax, long graceMs, boolean hasScheduledBackups, long erasureMs, boolean sparesBacklogs) {
+            long ageMs,
+            long bytesMax,
+            long graceMs,
+            boolean hasScheduledBackups,
+            long erasureMs,
+            boolean sparesBacklogs) {
         public RetentionPolicy(long ageMs, long bytesMax, long graceMs, boolean hasScheduledBackups, long erasureMs) {
             this(ageMs, bytesMax, graceMs, hasScheduledBackups, erasureMs, false);
         }

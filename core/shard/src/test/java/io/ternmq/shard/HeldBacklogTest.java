@@ -90,7 +90,8 @@ class HeldBacklogTest {
         assertThat(shard.read("later")).hasSize(3);
 
         reset("billing", "orders", 1);
-        assertThat(shard.shard().catalog().table().count(GroupRows.SUBSCRIPTION)).isOne();
+        assertThat(shard.shard().catalog().table().count(GroupRows.SUBSCRIPTION))
+                .isOne();
         shard.<Boolean>ask(outcome -> StateCommands.deleteGroup("billing", true, outcome));
         shard.run(MINUTE_MS);
         assertThat(shard.read("orders")).isEmpty();
@@ -184,8 +185,8 @@ class HeldBacklogTest {
         Topic topic = shard.ask(ShardFixture.put("jobs", 1, CONSUMED));
         fill("jobs", 5);
         shard.shard().firstReads().onRead(topic.queueNo(0), true, shard.clock.time()); // somebody looks
-        shard.<Long>ask(
-                outcome -> StateCommand.read(outcome, decision -> LateStartRows.askForOffset(decision, "billing", "jobs", 0)));
+        shard.<Long>ask(outcome ->
+                StateCommand.read(outcome, decision -> LateStartRows.askForOffset(decision, "billing", "jobs", 0)));
         shard.shard().firstReads().onRead(topic.queueNo(0), isReadAfterwards, shard.clock.time());
         shard.run(5 * MINUTE_MS);
         shard.shard().firstReads().onRead(topic.queueNo(0), true, shard.clock.time()); // and looks again
@@ -204,9 +205,13 @@ class HeldBacklogTest {
         fill("commands", 5);
         reset("billing", "commands", 5);
         shard.run(MINUTE_MS / 2);
-        assertThat(shard.read("commands")).as("before the session's hold is stored").hasSize(5);
+        assertThat(shard.read("commands"))
+                .as("before the session's hold is stored")
+                .hasSize(5);
 
-        shard.shard().setHolds(nowMs -> new HeldTopics(sentMs, topic -> topic.equals("commands") ? 0 : Long.MAX_VALUE, true));
+        shard.shard()
+                .setHolds(
+                        nowMs -> new HeldTopics(sentMs, topic -> topic.equals("commands") ? 0 : Long.MAX_VALUE, true));
         outliveRetention();
         assertThat(shard.read("commands")).hasSize(5);
         assertThat(shard.shard().overdue()).extracting(OverdueBacklog::group).containsExactly(RetentionRules.SESSIONS);

@@ -308,7 +308,8 @@ final class RetentionSimulation {
                     .descendingMap()
                     .entrySet()) {
                 long ageMs = shard.clock.time() - each.getValue().storedMs();
-                boolean isDue = policy.untilConsumed() || (policy.timeMs() == TopicRetention.DEFAULT && ageMs > SERVER_MS);
+                boolean isDue =
+                        policy.untilConsumed() || (policy.timeMs() == TopicRetention.DEFAULT && ageMs > SERVER_MS);
                 if (ageMs > policy.timeMsOr(TopicRetention.UNLIMITED)
                         || laterBytes >= policy.bytes()
                         || (isDue && each.getKey() < consumed)) {

@@ -164,7 +164,8 @@ class TopicRetentionTest {
     void aHeldTopicOutlivesItsSegmentsAndExpiresOnceItIsReleased() {
         shard.topic("commands", 1);
         shard.topic("plain", 1);
-        shard.shard().setHolds(nowMs -> new HeldTopics(0, topic -> topic.equals("commands") ? 0 : Long.MAX_VALUE, true));
+        shard.shard()
+                .setHolds(nowMs -> new HeldTopics(0, topic -> topic.equals("commands") ? 0 : Long.MAX_VALUE, true));
         fill("commands", 3);
 
         for (int i = 0; i < 6; i++) {

@@ -243,7 +243,8 @@ final class EmbeddedEngine implements Engine {
                 .thenCompose(created -> LatestStart.skipExisting(this, memberOptions, Duration.ZERO))
                 .thenApply(begun -> {
                     if (memberOptions.mode() != MemberOptions.Mode.BROADCAST) {
-                        access.subscribe(memberOptions.group(), memberOptions.topics().keySet());
+                        access.subscribe(
+                                memberOptions.group(), memberOptions.topics().keySet());
                     }
                     members.add(memberOptions.group(), member, events);
                     return member;

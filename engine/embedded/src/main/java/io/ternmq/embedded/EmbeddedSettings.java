@@ -148,7 +148,8 @@ record EmbeddedSettings(
         LogSettings sized = log.withSizes(
                         segmentBytes, isSync ? Math.min(log.zeroFillAheadBytes(), segmentBytes) : 0, log.entryBytes())
                 .withSpace(
-                        isSizeSet || retentionBytes == 0 ? retentionPolicy : retentionPolicy.sparingBacklogs(), reserveBytes)
+                        isSizeSet || retentionBytes == 0 ? retentionPolicy : retentionPolicy.sparingBacklogs(),
+                        reserveBytes)
                 .withCheckpoint(new LogSettings.CheckpointInterval(
                         checkpointBytes, log.checkpoint().ms()));
         ShardSettings shard = ShardSettings.of(sized, flush);

@@ -34,11 +34,8 @@ final class MetadataHolds implements LongFunction<HeldTopics> {
      * @param own the shard's catalog. The node's router has it only after the shard has started.
      * @param knowsAllShards retention asks the other shards for their consumer groups, so it must know them all
      */
-    static LongFunction<HeldTopics> ofMetadataShard(
-            Catalog own, BooleanSupplier knowsAllShards) {
-        return nowMs -> knowsAllShards.getAsBoolean()
-                ? QueuedTopics.held(own.table())
-                : HeldTopics.UNKNOWN;
+    static LongFunction<HeldTopics> ofMetadataShard(Catalog own, BooleanSupplier knowsAllShards) {
+        return nowMs -> knowsAllShards.getAsBoolean() ? QueuedTopics.held(own.table()) : HeldTopics.UNKNOWN;
     }
 
     /** @param copyTopics copies the settings of the topics from this node's replica of the metadata shard */

@@ -83,8 +83,8 @@ public final class ShardServer implements AutoCloseable {
             shard.setAuditRetention(plan.audit());
             shard.start();
             if (cluster.first() == null) {
-                closers.push(settings.subscribe(limits -> settings.retentionToStore()
-                        .ifPresent(shard::storeRetention)));
+                closers.push(
+                        settings.subscribe(limits -> settings.retentionToStore().ifPresent(shard::storeRetention)));
             }
             Broker broker = runtime.newBroker(shard, replies);
             closers.push(broker::close);

@@ -155,7 +155,10 @@ class OwedMessagesTest {
                 await().atMost(PATIENCE).pollInSameThread().until(() -> {
                     consumer.poll(POLL);
                     return consumer.assignment().size() == 2
-                            && consumer.assignment().stream().mapToLong(consumer::position).sum() == 4;
+                            && consumer.assignment().stream()
+                                            .mapToLong(consumer::position)
+                                            .sum()
+                                    == 4;
                 });
                 consumer.commitSync();
             }

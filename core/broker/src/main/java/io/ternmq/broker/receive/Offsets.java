@@ -105,7 +105,8 @@ public final class Offsets {
         client.principal().requireViewGroup(group);
         client.submit(
                 StateCommand.read(
-                        new LoopCallback<>(client, callback), d -> LateStartRows.askForOffset(d, group, topic, queueId)),
+                        new LoopCallback<>(client, callback),
+                        d -> LateStartRows.askForOffset(d, group, topic, queueId)),
                 callback);
     }
 

@@ -58,7 +58,8 @@ public final class LateStartRows {
         boolean hasRows = decision.state().table().count(TYPE) > 0;
         Map<String, Set<String>> groupsByTopic = new HashMap<>();
         for (CommittedOffset offset : offsets) {
-            boolean isFirst = decision.progress().get(offset.group(), offset.topic(), offset.queueId()) == Progress.NONE;
+            boolean isFirst =
+                    decision.progress().get(offset.group(), offset.topic(), offset.queueId()) == Progress.NONE;
             Topic topic = isFirst || hasRows ? decision.state().topics().get(offset.topic()) : null;
             if (topic == null || offset.offset() < 0 || !Names.isConsumerGroup(offset.group())) {
                 continue;

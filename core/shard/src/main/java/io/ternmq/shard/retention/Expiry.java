@@ -511,7 +511,8 @@ public final class Expiry {
                 .filter(tally -> tally.followsConsumers() && !advanced(tally).isEmpty())
                 .map(TopicTally::topic)
                 .toList());
-        tallies.values().removeIf(tally -> hasGoneBack(tally, owedNow.get(tally.topic().name())));
+        tallies.values()
+                .removeIf(tally -> hasGoneBack(tally, owedNow.get(tally.topic().name())));
         Map<String, TopicTally> trimmed = new HashMap<>();
         long bytes = SPARE_BYTES;
         for (TopicTally tally : List.copyOf(tallies.values())) {
@@ -543,8 +544,8 @@ public final class Expiry {
 
     /** @param now the topic's current hold; null if it does not matter */
     private boolean hasGoneBack(TopicTally tally, @Nullable Hold now) {
-        boolean needsConsumption =
-                tally.retention().untilConsumed() || GroupHolds.keepsUnresolved(tally.topic().name());
+        boolean needsConsumption = tally.retention().untilConsumed()
+                || GroupHolds.keepsUnresolved(tally.topic().name());
         return now != null
                 && IntStream.range(0, tally.topic().queueCount()).anyMatch(queueId -> {
                     QueueTally queue = tally.find(queueId);

@@ -108,8 +108,7 @@ public final class GroupHolds {
 
     private boolean hasSkippedMessages(int queueNo) {
         Long start = state.table().get(LateStartRows.key(queueNo));
-        return start != null
-                && Holes.skip(log.queues(), queueNo, log.queues().minOffset(queueNo)) < start;
+        return start != null && Holes.skip(log.queues(), queueNo, log.queues().minOffset(queueNo)) < start;
     }
 
     /** Returns whether a message that is owed may be stored before the log position. */

@@ -72,7 +72,9 @@ public final class OverdueBacklogs {
         }
         long freeBytes = log.growthBytesMax();
         long allBytes = found.stream().mapToLong(OverdueBacklog::bytes).sum();
-        if (freeBytes >= NodeRules.lowDiskBytes(log.reservedBytes(), log.diskSpace().totalBytes())
+        if (freeBytes
+                        >= NodeRules.lowDiskBytes(
+                                log.reservedBytes(), log.diskSpace().totalBytes())
                 || allBytes < (freeBytes - log.reservedBytes()) / HEADROOM_DIVISOR) {
             return Long.MAX_VALUE;
         }

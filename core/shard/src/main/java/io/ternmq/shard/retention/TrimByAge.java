@@ -54,7 +54,8 @@ public final class TrimByAge {
     /** Begins the trim if segments have expired and nothing keeps them. */
     public Obstacle plan(PrefixTrim trim, long nowMs) {
         // A trim waits for checkpoints, but an overdue backlog must be noticed before it fills a small disk.
-        long expiredEnd = log.sealedPosition(1, Long.MAX_VALUE, nowMs - log.retention().ageMs());
+        long expiredEnd =
+                log.sealedPosition(1, Long.MAX_VALUE, nowMs - log.retention().ageMs());
         if (expiredEnd > log.startPosition() && expiry.keepsBefore(expiredEnd)) {
             return Obstacle.HELD_MESSAGE;
         }

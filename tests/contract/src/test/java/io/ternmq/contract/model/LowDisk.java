@@ -75,7 +75,8 @@ final class LowDisk extends Part {
     }
 
     private void sendUntilRejected() {
-        Producer producer = run.operator().producer().timeout(PATIENCE).attempts(1).open();
+        Producer producer =
+                run.operator().producer().timeout(PATIENCE).attempts(1).open();
         byte[] body = new byte[500_000];
         random.nextBytes(body);
         List<String> reasons = new ArrayList<>();
@@ -88,7 +89,9 @@ final class LowDisk extends Part {
             } catch (UnavailableException rejected) {
                 reasons.add(String.valueOf(rejected.getMessage()));
             }
-            assertThat(reasons).as("%s: sends to a topic that fills the disk", Rule.THE_HEALTHY_GO_ON).isNotEmpty();
+            assertThat(reasons)
+                    .as("%s: sends to a topic that fills the disk", Rule.THE_HEALTHY_GO_ON)
+                    .isNotEmpty();
         });
         assertThat(reasons.get(0)).as("%s", Rule.RESULTS_ARE_TRUE).contains(group);
     }
@@ -104,6 +107,8 @@ final class LowDisk extends Part {
 
     private static void execute(String... command) throws IOException {
         Process process = new ProcessBuilder(command).inheritIO().start();
-        assertThat(process.onExit().join().exitValue()).as(String.join(" ", command)).isZero();
+        assertThat(process.onExit().join().exitValue())
+                .as(String.join(" ", command))
+                .isZero();
     }
 }

@@ -102,8 +102,17 @@ final class Pairs {
                     SHORT_RETENTION,
                     Set.of(LOG_CALLS, DEAD_LETTER_CHAIN)));
 
-    private static final Map<Row, Row> IMPLIED =
-            Map.of(RATE_LIMIT, FAIR, SHORT_RETENTION, SECOND_TEAM, NEW_LOGIN, JOINED, Row.STOPPED_GROUP, SHORT_RETENTION, Row.LOW_DISK, SHORT_RETENTION);
+    private static final Map<Row, Row> IMPLIED = Map.of(
+            RATE_LIMIT,
+            FAIR,
+            SHORT_RETENTION,
+            SECOND_TEAM,
+            NEW_LOGIN,
+            JOINED,
+            Row.STOPPED_GROUP,
+            SHORT_RETENTION,
+            Row.LOW_DISK,
+            SHORT_RETENTION);
 
     private final Set<List<Row>> unmet = new HashSet<>();
 

@@ -150,7 +150,8 @@ class KafkaGroupExpiryTest {
     void theOffsetsOfATopicThatTheMembersHaveLeftExpire() throws Exception {
         start("kafka.offsets-retention=1s");
         var subscribed = new TopicPartition("shop.invoices", 0);
-        admin.createTopics(List.of(new NewTopic("orders", 2, (short) 1), new NewTopic(subscribed.topic(), 1, (short) 1)))
+        admin.createTopics(
+                        List.of(new NewTopic("orders", 2, (short) 1), new NewTopic(subscribed.topic(), 1, (short) 1)))
                 .all()
                 .get();
         for (String protocol : List.of("classic", "consumer")) {
