@@ -20,7 +20,7 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
-import io.ternmq.shard.command.SubscriptionRows;
+import io.ternmq.shard.command.SubscribedTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -304,7 +304,7 @@ public final class Coordinator implements AutoCloseable {
                 }
                 Set<String> changed = group.store(decision, handedOutMax);
                 if (request != null && !changed.isEmpty()) {
-                    SubscriptionRows.add(decision, name, SubscriptionRows.permitted(request.principal, name, changed));
+                    SubscribedTopics.add(decision, name, SubscribedTopics.permitted(request.principal, name, changed));
                 }
             } catch (RuntimeException failure) {
                 // The machine may be ahead of the log, so the next request loads the group again.

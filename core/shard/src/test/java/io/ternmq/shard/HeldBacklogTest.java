@@ -11,7 +11,7 @@ import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.LateStartRows;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.shard.command.SubscriptionRows;
+import io.ternmq.shard.command.SubscribedTopics;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.retention.HeldTopics;
@@ -79,7 +79,7 @@ class HeldBacklogTest {
 
     @Test
     void aGroupHoldsFromItsSubscriptionUntilItIsDeleted() {
-        shard.<Boolean>ask(outcome -> SubscriptionRows.command("billing", List.of("orders", "later"), outcome));
+        shard.<Boolean>ask(outcome -> SubscribedTopics.command("billing", List.of("orders", "later"), outcome));
         shard.topic("later", 1);
         fill("orders", 3);
         fill("later", 3);

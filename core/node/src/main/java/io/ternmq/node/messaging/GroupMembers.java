@@ -26,7 +26,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Outcome;
-import io.ternmq.shard.command.SubscriptionRows;
+import io.ternmq.shard.command.SubscribedTopics;
 import io.ternmq.shard.delay.DelayLevels;
 import java.util.Collection;
 import java.util.List;
@@ -112,8 +112,8 @@ public final class GroupMembers {
                     subscriptions.stream().map(TopicSubscription::topic).toList();
             // If the shard is too busy, the group holds its topics from its first commit on.
             boolean unused = broker.shard()
-                    .submit(SubscriptionRows.command(
-                            group, SubscriptionRows.permitted(member.principal(), group, topics), Outcome.ignored()));
+                    .submit(SubscribedTopics.command(
+                            group, SubscribedTopics.permitted(member.principal(), group, topics), Outcome.ignored()));
         }
         return joined.wantsSubscriptions();
     }

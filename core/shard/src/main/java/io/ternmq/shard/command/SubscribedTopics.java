@@ -12,11 +12,11 @@ import java.util.Collection;
 import java.util.List;
 
 /** Makes a group hold a topic's messages from its subscription on, and not only from its first commit. */
-public final class SubscriptionRows {
+public final class SubscribedTopics {
     /** The rows take at most this fraction of the state table, which all clients share. */
     private static final int TABLE_DIVISOR = 4;
 
-    private SubscriptionRows() {}
+    private SubscribedTopics() {}
 
     /** Returns the topics that a user's subscription may hold. Thread-safe. */
     public static List<String> permitted(Principal user, String group, Collection<String> topics) {
