@@ -6,11 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.ternmq.Message;
 import io.ternmq.Retry;
 import io.ternmq.TernMQ;
-import io.ternmq.cli.client.CliConnection;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonObject;
-import io.ternmq.client.route.ServerList;
-import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.server.HttpApi;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.PatientClient;
@@ -21,8 +18,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import org.agrona.concurrent.SystemNanoClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,16 +77,6 @@ class AdminCommandsTest {
         assertThat(tern.err()).contains("nowhere");
         tern.succeed("audit");
         assertThat(tern.out()).containsSubsequence("alert rule set behind", "alert channel set ops");
-    }
-
-    private CliConnection connect() {
-        var options = new CliConnection.Options(
-                ServerList.of(List.of(HostPort.parse(server.address()).orElseThrow())),
-                PATIENCE,
-                SystemNanoClock.INSTANCE,
-                Optional.empty(),
-                Optional.empty());
-        return new CliConnection(options);
     }
 
     private String alert(String words) {
