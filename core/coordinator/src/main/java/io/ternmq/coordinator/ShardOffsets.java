@@ -15,8 +15,8 @@ import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.EpochPage;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.LateStartRows;
-import io.ternmq.shard.command.LateStartRows.FirstOffset;
+import io.ternmq.shard.command.FirstStarts;
+import io.ternmq.shard.command.FirstStarts.FirstOffset;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.CommittedOffset;
@@ -196,7 +196,7 @@ sealed interface ShardOffsets {
                 for (int queue = 0; queue < count; queue++) {
                     long offset = topics == null
                             ? decision.progress().get(group, name, queue)
-                            : LateStartRows.askForOffset(decision, group, name, queue);
+                            : FirstStarts.askForOffset(decision, group, name, queue);
                     if (pending.getOrDefault(name, Set.of()).contains(queue)) {
                         found.add(new QueueOffset(name, queue, GroupOffset.UNSTABLE, -1, ""));
                     } else if (offset != Progress.NONE) {

@@ -18,7 +18,7 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.ErasureRequests;
-import io.ternmq.shard.command.LateStartRows;
+import io.ternmq.shard.command.FirstStarts;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.record.QueuesTrimmed;
@@ -190,7 +190,7 @@ public final class AtomicBatch {
             for (int queueId = 0; queueId < topic.queueCount(); queueId++) {
                 starts.add(new CommittedOffset(group, topicName, queueId, start.in(decision, topic.queueNo(queueId))));
             }
-            LateStartRows.onOffsets(decision, starts, LateStartRows.FirstOffset.START);
+            FirstStarts.onOffsets(decision, starts, FirstStarts.FirstOffset.START);
             OffsetsCommitted.inParts(starts).forEach(decision::append);
         });
     }

@@ -8,7 +8,7 @@ import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.LateStartRows;
+import io.ternmq.shard.command.FirstStarts;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.command.SubscribedTopics;
@@ -176,7 +176,7 @@ class HeldBacklogTest {
         commit("billing", "jobs", 5);
         shard.run(MINUTE_MS);
         assertThat(shard.read("jobs")).isEmpty();
-        assertThat(shard.shard().catalog().table().count(LateStartRows.TYPE)).isZero();
+        assertThat(shard.shard().catalog().table().count(FirstStarts.TYPE)).isZero();
     }
 
     @ParameterizedTest
@@ -186,7 +186,7 @@ class HeldBacklogTest {
         fill("jobs", 5);
         shard.shard().firstReads().onRead(topic.queueNo(0), true, shard.clock.time()); // somebody looks
         shard.<Long>ask(outcome ->
-                StateCommand.read(outcome, decision -> LateStartRows.askForOffset(decision, "billing", "jobs", 0)));
+                StateCommand.read(outcome, decision -> FirstStarts.askForOffset(decision, "billing", "jobs", 0)));
         shard.shard().firstReads().onRead(topic.queueNo(0), isReadAfterwards, shard.clock.time());
         shard.run(5 * MINUTE_MS);
         shard.shard().firstReads().onRead(topic.queueNo(0), true, shard.clock.time()); // and looks again

@@ -17,7 +17,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AwaitedTopics;
-import io.ternmq.shard.command.LateStartRows;
+import io.ternmq.shard.command.FirstStarts;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
@@ -106,7 +106,7 @@ public final class Offsets {
         client.submit(
                 StateCommand.read(
                         new LoopCallback<>(client, callback),
-                        d -> LateStartRows.askForOffset(d, group, topic, queueId)),
+                        d -> FirstStarts.askForOffset(d, group, topic, queueId)),
                 callback);
     }
 

@@ -15,7 +15,7 @@ import io.ternmq.shard.catalog.GroupRates;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.catalog.TopicTemplate;
-import io.ternmq.shard.command.LateStartRows.FirstOffset;
+import io.ternmq.shard.command.FirstStarts.FirstOffset;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.HalfMessage;
@@ -46,7 +46,7 @@ public final class StateCommands {
     /**
      * The maximum bytes, without names, of one offset and of the records about its queue's leases and start.
      */
-    private static final int OFFSET_BYTES = 128 + LateStartRows.ROW_BYTES;
+    private static final int OFFSET_BYTES = 128 + FirstStarts.ROW_BYTES;
 
     private StateCommands() {}
 
@@ -220,8 +220,8 @@ public final class StateCommands {
     }
 
     private static void onBuffered(Decision decision, CommittedOffset offset) {
-        if (decision.state().table().count(LateStartRows.TYPE) > 0 && decision.hasSpace(Decision.RECORDS_BYTES)) {
-            LateStartRows.onOffsets(decision, List.of(offset), FirstOffset.COMMIT);
+        if (decision.state().table().count(FirstStarts.TYPE) > 0 && decision.hasSpace(Decision.RECORDS_BYTES)) {
+            FirstStarts.onOffsets(decision, List.of(offset), FirstOffset.COMMIT);
         }
     }
 
@@ -290,7 +290,7 @@ public final class StateCommands {
                         .mapToLong(offset -> OFFSET_BYTES
                                 + 2L * (offset.group().length() + offset.topic().length()))
                         .sum());
-        LateStartRows.onOffsets(decision, offsets, meaning);
+        FirstStarts.onOffsets(decision, offsets, meaning);
         offsets.forEach(offset -> clearProgress(decision, offset));
         OffsetsCommitted.inParts(offsets).forEach(decision::append);
     }

@@ -13,7 +13,7 @@ import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.claim.QueueClaim;
 import io.ternmq.shard.claim.QueueClaims;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.command.LateStartRows;
+import io.ternmq.shard.command.FirstStarts;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.GroupDeleted;
@@ -175,7 +175,7 @@ final class LeaseTopics {
         if (committed == Progress.NONE) {
             committed = firstOffset(queueNo, fromLatest);
             CommittedOffset start = new CommittedOffset(topicLeases.group(), topic.name(), queueId, committed);
-            LateStartRows.onOffsets(decision, List.of(start), LateStartRows.FirstOffset.START);
+            FirstStarts.onOffsets(decision, List.of(start), FirstStarts.FirstOffset.START);
             decision.append(new OffsetsCommitted(List.of(start)));
         }
         return add(topicLeases, queueId, queueNo, committed);

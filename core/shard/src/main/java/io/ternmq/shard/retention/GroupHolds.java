@@ -9,7 +9,7 @@ import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
-import io.ternmq.shard.command.LateStartRows;
+import io.ternmq.shard.command.FirstStarts;
 import io.ternmq.shard.record.ParkedLeaseState;
 import io.ternmq.shard.state.GroupRows;
 import io.ternmq.shard.state.PendingProgress;
@@ -97,7 +97,7 @@ public final class GroupHolds {
                 return hold.withGroupFromStart(group);
             }
         }
-        boolean hasLateStarts = state.table().count(LateStartRows.TYPE) > 0;
+        boolean hasLateStarts = state.table().count(FirstStarts.TYPE) > 0;
         for (int queueId = 0; hasLateStarts && queueId < topic.queueCount(); queueId++) {
             if (hasSkippedMessages(topic.queueNo(queueId))) {
                 hold.markLateStart(queueId);
@@ -107,7 +107,7 @@ public final class GroupHolds {
     }
 
     private boolean hasSkippedMessages(int queueNo) {
-        Long start = state.table().get(LateStartRows.key(queueNo));
+        Long start = state.table().get(FirstStarts.key(queueNo));
         return start != null && Holes.skip(log.queues(), queueNo, log.queues().minOffset(queueNo)) < start;
     }
 
@@ -159,7 +159,7 @@ public final class GroupHolds {
     /** Forgets the reads of deleted queues, and some of the late starts whose messages are gone. */
     public void sweep(Consumer<Command> executor) {
         progress.firstReads().retain(state.topics()::isLive);
-        List<StateKey<Long>> ended = state.table().keys(LateStartRows.TYPE).stream()
+        List<StateKey<Long>> ended = state.table().keys(FirstStarts.TYPE).stream()
                 .filter(key -> {
                     int queueNo = Integer.parseInt(key.name(0));
                     return !state.topics().isLive(queueNo)

@@ -17,14 +17,14 @@ import java.util.Set;
  * Records the queues in which every group has started behind the first message. The groups' offsets have passed those
  * messages, but nobody has consumed them. Call before the offsets are stored. Shard thread only.
  */
-public final class LateStartRows {
+public final class FirstStarts {
     /** By queue number: the lowest offset that any group has had. */
     public static final StateType<Long> TYPE = StateType.of(StateKind.LATE_START, Long.class);
 
     /** The size of a row's record. */
     static final int ROW_BYTES = 128;
 
-    private LateStartRows() {}
+    private FirstStarts() {}
 
     /** What a group's first offset in a queue says about the messages before it. */
     public enum FirstOffset {
