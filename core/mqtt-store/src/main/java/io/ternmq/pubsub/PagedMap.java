@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKind;
@@ -54,7 +55,7 @@ import org.slf4j.LoggerFactory;
  * waits for the disk. Event loop only.
  */
 public final class PagedMap {
-    public static final String TOPIC = "TERN_MQTT_PAGES";
+    public static final String TOPIC = Names.MQTT_PAGES_TOPIC;
 
     /** As many pages as one rewrite changes. They fit into the cache together. */
     public static final int LOAD_COUNT_MAX = 64;

@@ -217,6 +217,17 @@ class HeldBacklogTest {
         assertThat(shard.shard().overdue()).extracting(OverdueBacklog::group).containsExactly(RetentionRules.SESSIONS);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {Names.MQTT_PAGES_TOPIC, Names.MQTT_PARKED_TOPIC})
+    void theTopicsThatStoreSessionsCannotBeDeleted(String topic) {
+        shard.topic(topic, 1);
+
+        var answer = shard.<Boolean>tell(outcome -> StateCommands.deleteTopic(topic, outcome));
+
+        assertThat(answer.detail).contains(topic, "MQTT's sessions");
+        assertThat(shard.shard().catalog().topic(topic)).isNotNull();
+    }
+
     @Test
     void aLowDiskEndsNoHoldAndBlocksOnlyTheTopicAtFault() {
         shard.topic("small", 1);

@@ -217,7 +217,8 @@ public final class Backlog {
                             shard.shard().retentionAgeMs(storedMs), (double) entry.retainedBytes(0) * (end - offset));
         }
         long laterBytes = shard.reader().endPosition() - entry.position(0);
-        return new TopicRetention(TopicRetention.DEFAULT, false, shard.shard().retention().bytesMax())
+        return new TopicRetention(
+                        TopicRetention.DEFAULT, false, shard.shard().retention().bytesMax())
                 .usedPercent(0, (double) laterBytes);
     }
 }

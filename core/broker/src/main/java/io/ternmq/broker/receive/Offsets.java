@@ -105,8 +105,7 @@ public final class Offsets {
         client.principal().requireViewGroup(group);
         client.submit(
                 StateCommand.read(
-                        new LoopCallback<>(client, callback),
-                        d -> FirstStarts.askForOffset(d, group, topic, queueId)),
+                        new LoopCallback<>(client, callback), d -> FirstStarts.askForOffset(d, group, topic, queueId)),
                 callback);
     }
 

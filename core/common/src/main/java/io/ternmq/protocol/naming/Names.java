@@ -30,6 +30,12 @@ public final class Names {
     /** Holds the latest retained message of each MQTT topic. Only the server writes to it. */
     public static final String MQTT_RETAINED_TOPIC = "TERN_MQTT_RETAINED";
 
+    /** Holds the MQTT sessions and references to retained messages that have moved to disk. */
+    public static final String MQTT_PAGES_TOPIC = "TERN_MQTT_PAGES";
+
+    /** Holds the queues of the MQTT sessions that have moved to disk. */
+    public static final String MQTT_PARKED_TOPIC = "TERN_MQTT_PARKED";
+
     /** Holds messages on their way to another shard, one queue per destination. */
     public static final String FORWARD_TOPIC = "TERN_FORWARD";
     /** Receives the traces of clients that have tracing enabled. */

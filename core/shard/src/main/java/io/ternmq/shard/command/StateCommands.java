@@ -92,7 +92,7 @@ public final class StateCommands {
         });
     }
 
-    /** @throws RejectedException for a system topic or the audit log */
+    /** @throws RejectedException for a system topic, the audit log, or a topic that stores MQTT's sessions */
     public static void requireDeletable(String topic) {
         if (Names.isSystemTopic(topic)) {
             throw new RejectedException(ErrorCode.ILLEGAL, "topic: " + topic + " (expected: a non-system topic)");
@@ -100,6 +100,10 @@ public final class StateCommands {
         if (topic.equals(Names.AUDIT_TOPIC)) {
             throw new RejectedException(
                     ErrorCode.ILLEGAL, "topic: " + topic + " (expected: one that is not the audit log)");
+        }
+        if (topic.equals(Names.MQTT_PAGES_TOPIC) || topic.equals(Names.MQTT_PARKED_TOPIC)) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL, "topic: " + topic + " (expected: one that does not store MQTT's sessions)");
         }
     }
 

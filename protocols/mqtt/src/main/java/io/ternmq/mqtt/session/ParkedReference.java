@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ternmq.mqtt.message.ApplicationMessage;
 import io.ternmq.mqtt.topic.FilterSketch;
+import io.ternmq.protocol.naming.Names;
 import java.nio.ByteBuffer;
 
 /**
@@ -16,7 +17,7 @@ import java.nio.ByteBuffer;
  * @param publisher empty for another protocol
  */
 record ParkedReference(long location, int topicId, int qos, boolean isRetained, String name, String publisher) {
-    static final String TOPIC = "TERN_MQTT_PARKED";
+    static final String TOPIC = Names.MQTT_PARKED_TOPIC;
 
     /** The single index key used for a message that matches too many filters. Every parked session looks it up. */
     static final long ANY_KEY = FilterSketch.key("#/#");

@@ -100,7 +100,9 @@ public final class ProblemAccess {
             GrantedCall call, HealthProblem problem, @Nullable String topic) {
         boolean isHold = ProblemKind.BACKLOG_OVERDUE.matches(problem) || ProblemKind.TOPIC_BLOCKED.matches(problem);
         boolean isLag = ProblemKind.NO_CONSUMER.matches(problem) || ProblemKind.GROUP_LAG.matches(problem);
-        if (topic == null || !call.user().mayManageTopic(topic) || !(isHold || (isLag && isUntilConsumed(call, topic)))) {
+        if (topic == null
+                || !call.user().mayManageTopic(topic)
+                || !(isHold || (isLag && isUntilConsumed(call, topic)))) {
             return Optional.empty();
         }
         return ProblemKind.of(problem)
