@@ -247,7 +247,9 @@ public final class GroupRules {
             case BACKLOG_OVERDUE ->
                 RetentionRules.describe(waiting) + ", which retention therefore keeps; the oldest is in "
                         + waiting.topic();
-            case TOPIC_BLOCKED -> waiting.topic() + " rejects sends, because " + RetentionRules.describe(waiting);
+            case TOPIC_BLOCKED ->
+                "sends are rejected to " + waiting.topic() + ", and to any other topic with a large backlog, because "
+                        + RetentionRules.describe(waiting);
             case DEAD_LETTERS -> group + " has " + count(waiting, "dead letter");
             case UNDECIDED_TRANSACTIONS -> "several checks have left " + count(waiting, "transaction") + " pending";
             default -> lag;

@@ -30,7 +30,6 @@ public final class HealthRules {
     private static final Map<String, ProblemKind> MILDER_KINDS = Map.of(
             ProblemKind.DISK_FULL.code(), ProblemKind.DISK_LOW,
             ProblemKind.NODE_DOWN.code(), ProblemKind.NODE_BEHIND,
-            ProblemKind.TOPIC_BLOCKED.code(), ProblemKind.BACKLOG_OVERDUE,
             ProblemKind.BACKLOG_OVERDUE.code(), ProblemKind.NO_CONSUMER);
 
     private HealthRules() {}

@@ -2,9 +2,9 @@ package io.ternmq.admin.problem;
 
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.HealthProblem.AffectedMessages;
+import io.ternmq.admin.Merges;
 import io.ternmq.admin.NameEscaping;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Describes what retention keeps for consumers beyond its time, and what a limit has deleted before they got it. */
@@ -38,11 +39,11 @@ public final class RetentionRules {
     public record OverdueBacklog(
             @Nullable String group, String topic, long messages, long bytes, long ageMs, boolean blocksSends) {
 
-        /** Adds another partition's backlog. The sum names the group of the older one. */
+        /** Adds another backlog. The sum names the group and the topic of the older one. */
         public OverdueBacklog plus(OverdueBacklog other) {
             OverdueBacklog older = other.ageMs > ageMs ? other : this;
             return new OverdueBacklog(
-                    older.group, topic, messages + other.messages, bytes + other.bytes, older.ageMs, blocksSends);
+                    older.group, older.topic, messages + other.messages, bytes + other.bytes, older.ageMs, blocksSends);
         }
 
         public OverdueBacklog blocking() {
@@ -77,14 +78,22 @@ public final class RetentionRules {
 
     /** Returns one problem for each group, however many topics it holds. */
     public static List<HealthProblem> overdue(Collection<OverdueBacklog> backlogs) {
-        List<HealthProblem> problems = new ArrayList<>();
-        for (OverdueBacklog backlog : backlogs) {
-            problems.add(GroupRules.problem(ProblemKind.BACKLOG_OVERDUE, backlog.affected()));
-            if (backlog.blocksSends) {
-                problems.add(GroupRules.problem(ProblemKind.TOPIC_BLOCKED, backlog.affected()));
-            }
-        }
-        return summed(problems);
+        return summed(Merges.concat(
+                byGroup(ProblemKind.BACKLOG_OVERDUE, backlogs.stream()),
+                byGroup(ProblemKind.TOPIC_BLOCKED, backlogs.stream().filter(OverdueBacklog::blocksSends))));
+    }
+
+    /** Adds before it describes, because every health check calls this, and a group may hold thousands of topics. */
+    private static List<HealthProblem> byGroup(ProblemKind kind, Stream<OverdueBacklog> backlogs) {
+        return backlogs
+                .collect(Collectors.toMap(
+                        backlog -> Objects.requireNonNullElse(backlog.group, ""),
+                        backlog -> backlog,
+                        OverdueBacklog::plus))
+                .values()
+                .stream()
+                .map(sum -> GroupRules.problem(kind, sum.affected()))
+                .toList();
     }
 
     /** Returns one problem for each group that has lost messages within {@link #LOSS_SHOWN}. */

@@ -37,8 +37,8 @@ final class HoldCheck {
                 .collect(Collectors.joining(", "));
         return Optional.of(Finding.warn(
                 NAME,
-                "from version 0.6 on, retention keeps what these groups without a consumer have not consumed: " + named
-                        + (stopped.size() > NAMED_MAX ? ", and " + (stopped.size() - NAMED_MAX) + " more" : ""),
+                "the retention of version 0.6 keeps what these groups without a consumer have not consumed, or will miss: "
+                        + named + (stopped.size() > NAMED_MAX ? ", and " + (stopped.size() - NAMED_MAX) + " more" : ""),
                 "run 'tern group delete GROUP' for each that is no longer used"));
     }
 }

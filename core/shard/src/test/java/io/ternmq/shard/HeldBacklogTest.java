@@ -117,9 +117,31 @@ class HeldBacklogTest {
         fill("orders", 3);
 
         outliveRetention();
+        fill("orders", 1);
+        shard.run(MINUTE_MS);
 
-        assertThat(shard.read("orders")).hasSize(3);
+        assertThat(shard.read("orders")).hasSize(4);
         assertThat(shard.shard().overdue()).extracting(OverdueBacklog::group).containsExactly("remote");
+    }
+
+    /** A consumer that starts at the end may commit only after a new message, which its topic must therefore accept. */
+    @Test
+    void aGroupWithoutAnOffsetBlocksNothingUntilItHasMissedAMessage() {
+        shard.<Boolean>ask(outcome -> SubscribedTopics.command("billing", List.of("orders"), outcome));
+        fill("orders", 200);
+        shard.<Long>ask(outcome ->
+                StateCommand.read(outcome, decision -> FirstStarts.askForOffset(decision, "billing", "orders", 0)));
+        outliveRetention();
+        disk.capacity(disk.usedBytes() + shard.log().reservedBytes() + 200_000);
+        shard.run(MINUTE_MS);
+        assertThat(shard.read("orders")).hasSize(200);
+        assertThat(shard.shard().overdue()).isEmpty();
+
+        disk.capacity(Long.MAX_VALUE / 2);
+        shard.run(MINUTE_MS);
+        fill("orders", 1);
+        shard.run(MINUTE_MS);
+        assertThat(shard.shard().overdue()).extracting(OverdueBacklog::group).containsExactly("billing");
     }
 
     @Test

@@ -178,7 +178,7 @@ public final class ShardScheduleStore implements ScheduleStore {
             if (rejection.errorCode() == ErrorCode.OVER_QUOTA) { // its detail names the user to the topic's consumers
                 throw new RejectedException(
                                 ErrorCode.OVER_QUOTA,
-                                "the user who has last stored the schedule is at its quota of stored bytes or partitions")
+                                "the user who has last stored the schedule is at its quota of stored bytes or partitions, or its topic is blocked")
                         .toAdminException();
             }
             throw rejection.toAdminException();

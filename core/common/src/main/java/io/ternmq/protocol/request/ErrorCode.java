@@ -50,7 +50,10 @@ public enum ErrorCode {
      * must accept the corruption before writes resume.
      */
     READ_ONLY(Kind.READ_ONLY),
-    /** The caller's partitions or stored messages have reached its quota. It can still consume and delete. */
+    /**
+     * The caller's partitions or stored messages have reached its quota, or the topic's backlog its share of a low disk.
+     * Consuming and deleting still work.
+     */
     OVER_QUOTA(Kind.READ_ONLY),
     /** Not a rejection: the log failed during the request, which may or may not have taken effect. */
     OUTCOME_UNKNOWN(Kind.UNAVAILABLE),

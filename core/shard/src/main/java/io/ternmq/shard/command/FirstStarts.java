@@ -45,7 +45,8 @@ public final class FirstStarts {
         long offset = decision.progress().get(group, topicName, queueId);
         Topic topic = offset == Progress.NONE ? decision.state().topics().get(topicName) : null;
         if (topic != null && topic.hasQueue(queueId)) {
-            decision.progress().firstReads().onNoOffset(topic.queueNo(queueId), decision.nowMs());
+            int queueNo = topic.queueNo(queueId);
+            decision.progress().firstReads().onNoOffset(queueNo, decision.nextOffset(queueNo), decision.nowMs());
         }
         return offset;
     }

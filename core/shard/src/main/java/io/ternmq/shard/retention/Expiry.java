@@ -58,6 +58,10 @@ public final class Expiry {
 
     private static final long OPEN = TopicDeletion.OPEN;
     private static final long INTERVAL_MS = 10_000;
+
+    /** So that sends resume soon after an operator has ended a hold. */
+    private static final long BLOCKED_INTERVAL_MS = 2_000;
+
     private static final long PAUSE_MS = 10;
     private static final long PEER_WAIT_MS = 5_000;
 
@@ -331,8 +335,8 @@ public final class Expiry {
         }
         survey = null;
         boolean isCurrent = seenVersion == state.topics().retentionVersion() && surveyedStart == log.startPosition();
-        nextMs = isCurrent ? nowMs + INTERVAL_MS : nowMs;
         finish(current, executor);
+        nextMs = !isCurrent ? nowMs : nowMs + (backlogs.blocksSends() ? BLOCKED_INTERVAL_MS : INTERVAL_MS);
         return true;
     }
 
@@ -442,7 +446,10 @@ public final class Expiry {
             check.local().forEach((topic, hold) -> {
                 String other = others.get(topic.name());
                 if (isCurrent(topic) && !"".equals(other)) {
-                    owed.put(topic.name(), other == null ? hold : hold.withGroupFromStart(other));
+                    if (other != null) {
+                        holds.add(hold, topic, other);
+                    }
+                    owed.put(topic.name(), hold);
                 }
             });
         }

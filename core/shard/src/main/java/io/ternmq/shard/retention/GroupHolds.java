@@ -81,12 +81,25 @@ public final class GroupHolds {
             if (group.equals(Names.MQTT_GROUP)) {
                 hold.markTailed();
             }
-            for (int queueId = 0; Names.isConsumerGroup(group) && queueId < topic.queueCount(); queueId++) {
-                long stored = progress.get(group, name, queueId);
-                hold.add(group, queueId, stored < 0 || stored > log.nextOffset(topic.queueNo(queueId)) ? 0 : stored);
+            if (Names.isConsumerGroup(group)) {
+                add(hold, topic, group);
             }
         });
         return holds;
+    }
+
+    /** Adds a group, which may be known only to another shard. */
+    void add(Hold hold, Topic topic, String group) {
+        for (int queueId = 0; queueId < topic.queueCount(); queueId++) {
+            int queueNo = topic.queueNo(queueId);
+            long stored = progress.get(group, topic.name(), queueId);
+            long end = log.nextOffset(queueNo);
+            if (stored < 0 && !progress.firstReads().hasGrown(queueNo, end)) {
+                hold.markUndecided(queueId);
+            } else {
+                hold.add(group, queueId, stored < 0 || stored > end ? 0 : stored);
+            }
+        }
     }
 
     private Hold withoutGroups(Topic topic) {
@@ -94,7 +107,7 @@ public final class GroupHolds {
         if (Names.isRetryTopic(topic.name())) {
             String group = Names.groupOfRetryTopic(topic.name());
             if (state.groups().get(group) != null && !state.progress().contains(group, topic.name())) {
-                return hold.withGroupFromStart(group);
+                add(hold, topic, group);
             }
         }
         boolean hasLateStarts = state.table().count(FirstStarts.TYPE) > 0;

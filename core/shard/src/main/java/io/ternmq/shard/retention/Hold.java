@@ -11,12 +11,14 @@ final class Hold {
     private final long[] offsets;
     private final @Nullable String[] groups;
     private final boolean[] startsLate;
+    private final boolean[] isUndecided;
     private boolean isTailed;
 
     private Hold(long[] offsets) {
         this.offsets = offsets;
         this.groups = new String[offsets.length];
         this.startsLate = new boolean[offsets.length];
+        this.isUndecided = new boolean[offsets.length];
     }
 
     static Hold none(int queueCount) {
@@ -42,12 +44,9 @@ final class Hold {
         }
     }
 
-    /** Adds a group that has not consumed anything here. */
-    Hold withGroupFromStart(String group) {
-        for (int queueId = 0; queueId < offsets.length; queueId++) {
-            add(group, queueId, 0);
-        }
-        return this;
+    /** Holds the whole queue for a group that may have started at its end, and so is not to be blamed. */
+    void markUndecided(int queueId) {
+        isUndecided[queueId] = true;
     }
 
     void markLateStart(int queueId) {
@@ -60,18 +59,18 @@ final class Hold {
 
     /** Returns the first offset that a group has not passed, or {@link #NO_GROUP}. */
     long offset(int queueId) {
-        return offsets[queueId];
+        return isUndecided[queueId] ? 0 : offsets[queueId];
     }
 
     /** Returns the offset before which the messages were consumed, and not merely passed. */
     long consumed(int queueId) {
-        return offsets[queueId] == NO_GROUP || startsLate[queueId] ? 0 : offsets[queueId];
+        return offsets[queueId] == NO_GROUP || startsLate[queueId] ? 0 : offset(queueId);
     }
 
     /** Returns the group that is furthest behind; null if there is none, or it is not known. */
     @Nullable
     String group(int queueId) {
-        return groups[queueId];
+        return isUndecided[queueId] ? null : groups[queueId];
     }
 
     /** Returns whether MQTT's subscribers get the topic's messages. */

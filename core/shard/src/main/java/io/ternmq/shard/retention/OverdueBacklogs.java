@@ -42,6 +42,10 @@ public final class OverdueBacklogs {
         return rejections.isEmpty() ? null : rejections.get(topic);
     }
 
+    boolean blocksSends() {
+        return !rejections.isEmpty();
+    }
+
     /** @param found at most one for each topic */
     void update(List<OverdueBacklog> found) {
         long blockingBytes = blockingBytes(found);
@@ -52,13 +56,18 @@ public final class OverdueBacklogs {
                 shown.add(backlog.blocking());
                 blocked.put(
                         backlog.topic(),
-                        () -> new RejectedException(ErrorCode.DISK_FULL, backlog.rejection("the disk is low")));
-            } else if (backlog.ageMs() > log.retention().ageMs()) {
+                        () -> new RejectedException(ErrorCode.OVER_QUOTA, backlog.rejection("the disk is low")));
+            } else if (backlog.ageMs() > log.retention().ageMs() && !holdsReferences(backlog.topic())) {
                 shown.add(backlog);
             }
         }
         listed = List.copyOf(shown);
         rejections = blocked;
+    }
+
+    /** A session's queue only points to messages, which their own topics count. */
+    private static boolean holdsReferences(String topic) {
+        return topic.startsWith(Names.MQTT_GROUP);
     }
 
     /** Retries and dead letters are part of consuming, which must go on. */

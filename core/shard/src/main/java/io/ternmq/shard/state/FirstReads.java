@@ -1,5 +1,6 @@
 package io.ternmq.shard.state;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
@@ -17,12 +18,16 @@ public final class FirstReads {
 
     private final Map<Integer, Reads> byQueueNo = new ConcurrentHashMap<>();
 
+    /** By queue number: its end when a consumer last started there without an offset. Shard thread only. */
+    private final Map<Integer, Long> endsAtStart = new HashMap<>();
+
     private record Reads(long askedMs, boolean isReadBehindFirst, boolean isFirstRead) {
         static final Reads NONE = new Reads(NEVER, false, false);
     }
 
-    /** Call when a consumer learns that its group has no offset in the queue. */
-    public void onNoOffset(int queueNo, long nowMs) {
+    /** Call when a consumer learns that its group has no offset in the queue. Shard thread only. */
+    public void onNoOffset(int queueNo, long endOffset, long nowMs) {
+        endsAtStart.put(queueNo, endOffset);
         byQueueNo.compute(
                 queueNo,
                 (no, known) -> new Reads(nowMs, false, known != null && known.askedMs != NEVER && known.isFirstRead));
@@ -47,8 +52,17 @@ public final class FirstReads {
         return known != null && known.isFirstRead;
     }
 
-    /** Forgets the queues that no longer exist. */
+    /**
+     * Returns whether messages have arrived since a consumer last started without an offset, or else since the first
+     * call. Until then, a consumer that has started at the end may have nothing to commit. Shard thread only.
+     */
+    public boolean hasGrown(int queueNo, long endOffset) {
+        return endsAtStart.computeIfAbsent(queueNo, no -> endOffset) < endOffset;
+    }
+
+    /** Forgets the queues that no longer exist. Shard thread only. */
     public void retain(IntPredicate isLive) {
         byQueueNo.keySet().removeIf(queueNo -> !isLive.test(queueNo));
+        endsAtStart.keySet().removeIf(queueNo -> !isLive.test(queueNo));
     }
 }

@@ -68,6 +68,9 @@ final class LowDisk extends Part {
                         .isEmpty();
             });
         }
+        assertThat(run.admin().removeTopicFromGroup(group, topic))
+                .as("%s: the backlog that the group gives up", Rule.FIGURES_AGREE)
+                .isZero();
         eventually(() -> assertThat(run.admin().problems())
                 .map(Health.Problem::kind)
                 .as("%s: problems once there is space", Rule.THE_HEALTHY_GO_ON)

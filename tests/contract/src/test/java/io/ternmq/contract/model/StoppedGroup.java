@@ -35,7 +35,8 @@ final class StoppedGroup extends Part {
     }
 
     private Subscription start() {
-        ConsumerBuilder consumer = run.operator().consumer("stopped-" + target.name);
+        ConsumerBuilder consumer =
+                run.operator().consumer("stopped-" + target.name).unordered();
         run.topics.forEach(topic -> consumer.on(topic, message -> received.add(items.identify(message).name)));
         return consumer.start();
     }

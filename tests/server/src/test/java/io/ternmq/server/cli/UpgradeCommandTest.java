@@ -180,7 +180,7 @@ class UpgradeCommandTest {
 
             nodes.get(2).stop();
             nodes.set(2, new TestNode.Forked(releasedTern, third, folder.resolve("locked-out.log")));
-            assertThat(nodes.get(2).awaitFailure()).contains("has format 5", "Nothing was changed");
+            assertThat(nodes.get(2).awaitFailure()).contains("has format 6", "Nothing was changed");
         } finally {
             for (TestNode node : nodes) {
                 node.kill();

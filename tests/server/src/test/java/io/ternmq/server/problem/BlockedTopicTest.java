@@ -57,8 +57,8 @@ class BlockedTopicTest {
             var overHttp = new CommandRun();
             assertThat(views.run(overHttp, "pub orders --body now", true)).isOne();
             assertThat(overHttp.err()).contains(reason);
-            Map<String, Object> kafka =
-                    Map.of("bootstrap.servers", "127.0.0.1:" + server.server().kafkaPort(), "retries", 0);
+            Map<String, Object> kafka = Map.of(
+                    "bootstrap.servers", "127.0.0.1:" + server.server().kafkaPort(), "enable.idempotence", false);
             try (var other = new KafkaProducer<>(kafka, new StringSerializer(), new StringSerializer())) {
                 assertThatThrownBy(() -> other.send(new ProducerRecord<>("orders", "now"))
                                 .get())
