@@ -37,9 +37,10 @@ public final class UnconsumedMessages {
     static long discardTopic(Decision decision, String group, String name) {
         Topic topic = decision.state().topics().get(name);
         long backlog = 0;
-        for (int queueId = 0; topic != null && queueId < topic.queueCount(); queueId++) {
+        boolean countsItself = group.equals(Names.MQTT_GROUP); // each session does
+        for (int queueId = 0; topic != null && !countsItself && queueId < topic.queueCount(); queueId++) {
             long end = decision.nextOffset(topic.queueNo(queueId));
-            backlog += Math.max(0, count(decision, group, topic, queueId, end));
+            backlog += decision.progress().lag(group, name, queueId, first(decision, topic, queueId), end);
         }
         decision.discarded(DiscardReason.GROUP_DELETED, backlog);
         return backlog;

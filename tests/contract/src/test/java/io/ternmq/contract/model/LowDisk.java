@@ -68,6 +68,9 @@ final class LowDisk extends Part {
                         .isEmpty();
             });
         }
+        eventually(() -> assertThat(run.admin().lag(group, topic).messages())
+                .as("%s: rejected messages that were stored", Rule.RESULTS_ARE_TRUE)
+                .isZero());
         assertThat(run.admin().removeTopicFromGroup(group, topic))
                 .as("%s: the backlog that the group gives up", Rule.FIGURES_AGREE)
                 .isZero();
