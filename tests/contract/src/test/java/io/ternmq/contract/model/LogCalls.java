@@ -394,7 +394,8 @@ final class LogCalls extends Part {
     private void consume(int wanted, boolean acknowledgesAll) throws Exception {
         List<Entry> waiting = new ArrayList<>(model.waiting());
         List<Lease> leases = new ArrayList<>();
-        try (Receiver receiver = mq.receiver(group, topic).open()) {
+        // It holds all leases at once, also those of one ordering key.
+        try (Receiver receiver = mq.receiver(group, topic).unordered().open()) {
             eventually(() -> {
                 leases.addAll(receiver.receiveAsync(1 + random.nextInt(8), LEASE, BRIEFLY)
                         .join());
