@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import org.agrona.concurrent.EpochClock;
@@ -70,6 +71,19 @@ public interface BackupStore {
 
     /** Returns the sizes of the files whose names begin with the prefix; negative for one that is unusable. */
     Map<String, Long> list(String prefix) throws IOException;
+
+    /**
+     * Returns the first names that begin with the prefix and sort after {@code after}, in ascending order. A bucket's
+     * work does not grow with the earlier names.
+     *
+     * @param after a name, which need not exist; empty to begin with the first
+     * @param countMax at least 1
+     * @throws NoSuchFileException if the directory is missing
+     */
+    List<String> namesAfter(String prefix, String after, int countMax) throws IOException;
+
+    /** Asks for a file without downloading it. Returns false also if the directory is missing. */
+    boolean exists(String name) throws IOException;
 
     /** @throws NoSuchFileException if there is no such file */
     byte[] get(String name, int bytesMax) throws IOException;

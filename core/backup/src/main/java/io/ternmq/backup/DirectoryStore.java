@@ -18,6 +18,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +106,27 @@ final class DirectoryStore implements BackupStore {
             }
         }
         return sizes;
+    }
+
+    @Override
+    public List<String> namesAfter(String prefix, String after, int countMax) throws IOException {
+        return directory().list().stream()
+                .filter(name -> name.startsWith(prefix) && name.compareTo(after) > 0)
+                .sorted()
+                .limit(countMax)
+                .toList();
+    }
+
+    @Override
+    public boolean exists(String name) throws IOException {
+        try {
+            directory().open(name, OpenMode.READ).close();
+            return true;
+        } catch (NoSuchFileException missing) {
+            return false;
+        } catch (AccessDeniedException foreign) {
+            return directory().list().contains(name);
+        }
     }
 
     @Override

@@ -118,6 +118,35 @@ final class EncryptedStore implements BackupStore {
         }
     }
 
+    /** The suffix changes the order only of two names of which one begins with the other, and no series has those. */
+    @Override
+    public List<String> namesAfter(String prefix, String after, int countMax) throws IOException {
+        String suffix = suffix();
+        List<String> names = new ArrayList<>();
+        String last = after;
+        while (names.size() < countMax) {
+            // One more, because the stored name of `after` sorts after it.
+            int wanted = (int) Math.min(Integer.MAX_VALUE, countMax - names.size() + 1L);
+            List<String> page = files.namesAfter(prefix, last, wanted);
+            for (String name : page) {
+                requireOwnKey(name);
+                if (name.endsWith(suffix) && !name.equals(after + suffix) && names.size() < countMax) {
+                    names.add(name.substring(0, name.length() - suffix.length()));
+                }
+                last = name;
+            }
+            if (page.size() < wanted) {
+                break;
+            }
+        }
+        return names;
+    }
+
+    @Override
+    public boolean exists(String name) throws IOException {
+        return files.exists(name + suffix());
+    }
+
     @Override
     public byte[] get(String name, int bytesMax) throws IOException {
         BackupKey own = key();

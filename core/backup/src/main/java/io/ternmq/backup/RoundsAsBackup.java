@@ -195,6 +195,20 @@ final class RoundsAsBackup implements BackupStore {
     }
 
     @Override
+    public List<String> namesAfter(String prefix, String after, int countMax) throws IOException {
+        return list(prefix).keySet().stream()
+                .filter(name -> name.compareTo(after) > 0)
+                .sorted()
+                .limit(countMax)
+                .toList();
+    }
+
+    @Override
+    public boolean exists(String name) throws IOException {
+        return slices.containsKey(name) || manifests.containsKey(name) || store.exists(name);
+    }
+
+    @Override
     public byte[] get(String name, int bytesMax) throws IOException {
         Slice slice = slices.get(name);
         if (slice == null) {

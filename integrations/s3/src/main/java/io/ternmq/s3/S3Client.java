@@ -27,6 +27,7 @@ final class S3Client {
     private static final int PAGE_SIZE = 1_000;
     private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(2);
     private static final int TEXT_BYTES_MAX = 4 * 1024 * 1024;
+    private static final int HTTP_RANGE_NOT_SATISFIABLE = 416;
     private static final byte[] NO_BODY = {};
 
     /** The classes that cannot be read without a restore, at Amazon S3, Aliyun OSS and Tencent COS. */
@@ -59,6 +60,20 @@ final class S3Client {
         return request("GET", path(name), NO_BODY, 0, Math.max(bytesMax, TEXT_BYTES_MAX))
                 .body()
                 .toByteArray();
+    }
+
+    /** Asks for the first byte, because the response to HEAD cannot say whether the object or its bucket is missing. */
+    boolean exists(String name) throws IOException {
+        Response response = send("GET", path(name), Map.of("range", "bytes=0-0"), NO_BODY, 0, Integer.MAX_VALUE);
+        if (response.isSuccess()
+                || response.status() == HTTP_RANGE_NOT_SATISFIABLE // an empty object
+                || response.describe().contains("InvalidObjectState")) {
+            return true;
+        }
+        if (response.describe().contains("NoSuchKey")) {
+            return false;
+        }
+        throw failure("GET", path(name), response);
     }
 
     /** Returns whether Intelligent-Tiering has archived the object, which a listing does not show. */
@@ -104,27 +119,36 @@ final class S3Client {
     }
 
     List<Listed> list(String namePrefix) throws IOException {
-        return list(namePrefix, PAGE_SIZE);
+        return list(namePrefix, "", Integer.MAX_VALUE);
     }
 
-    List<Listed> list(String namePrefix, int pageSize) throws IOException {
+    /** Returns the first objects whose names sort after the given one, in ascending order. */
+    List<Listed> list(String namePrefix, String after, int countMax) throws IOException {
+        return list(namePrefix, after, countMax, Math.min(countMax, PAGE_SIZE));
+    }
+
+    List<Listed> list(String namePrefix, String after, int countMax, int pageSize) throws IOException {
         List<Listed> all = new ArrayList<>();
         String token = "";
         do {
             String query = (token.isEmpty() ? "" : "continuation-token=" + S3Signature.encode(token) + "&")
                     + "delimiter=%2F&list-type=2&max-keys=" + pageSize + "&prefix="
-                    + S3Signature.encode(address.prefix() + namePrefix);
+                    + S3Signature.encode(address.prefix() + namePrefix)
+                    + (after.isEmpty() ? "" : "&start-after=" + S3Signature.encode(address.prefix() + after));
+            List<Listed> page = new ArrayList<>();
             String next = parse(
                     request("GET", "?" + query, NO_BODY, 0, TEXT_BYTES_MAX)
                             .body()
                             .toByteArray(),
-                    all);
+                    page);
             if (!next.isEmpty() && next.equals(token)) {
                 throw new IOException(location() + ": the listing repeats a page");
             }
             token = next;
-        } while (!token.isEmpty());
-        return all;
+            page.removeIf(listed -> listed.name().compareTo(after) <= 0); // not every server knows start-after
+            all.addAll(page);
+        } while (!token.isEmpty() && all.size() < countMax);
+        return all.subList(0, Math.min(all.size(), countMax));
     }
 
     /** Adds a page's objects, and returns the token of the next page; empty after the last. */
@@ -188,6 +212,16 @@ final class S3Client {
     private Response request(
             String method, String rest, Map<String, String> headers, byte[] body, int length, int bytesMax)
             throws IOException {
+        Response response = send(method, rest, headers, body, length, bytesMax);
+        if (!response.isSuccess()) {
+            throw failure(method, rest, response);
+        }
+        return response;
+    }
+
+    private Response send(
+            String method, String rest, Map<String, String> headers, byte[] body, int length, int bytesMax)
+            throws IOException {
         URI uri = address.uri(rest);
         String bodyHash = S3Signature.hash(body, length);
 
@@ -197,23 +231,24 @@ final class S3Client {
             signature.headers(method, uri, bodyHash, headers, clock.time()).forEach(request::header);
             return request.build();
         };
-        Response response = S3Http.send(location() + ": " + method, signed, bytesMax, REQUEST_TIMEOUT);
-        if (response.isSuccess()) {
-            return response;
-        }
+        return S3Http.send(location() + ": " + method, signed, bytesMax, REQUEST_TIMEOUT);
+    }
+
+    private IOException failure(String method, String rest, Response response) {
+        URI uri = address.uri(rest);
         String problem = response.describe();
         if (problem.contains("NoSuchKey")) {
-            throw new NoSuchFileException(uri.getPath());
+            return new NoSuchFileException(uri.getPath());
         }
         if (response.status() == HttpURLConnection.HTTP_PRECON_FAILED) {
-            throw new FileAlreadyExistsException(uri.getPath());
+            return new FileAlreadyExistsException(uri.getPath());
         }
         if (problem.contains("InvalidObjectState")) {
-            throw new IOException(uri.getPath() + " is archived; restore the bucket's archived objects with its"
+            return new IOException(uri.getPath() + " is archived; restore the bucket's archived objects with its"
                     + " provider's tools, and try again");
         }
         boolean needsVirtualHost = problem.matches(".*(SecondLevel|PathStyle)DomainForbidden.*");
-        throw new IOException(location() + ": " + method + " failed: " + problem
+        return new IOException(location() + ": " + method + " failed: " + problem
                 + (needsVirtualHost
                         ? "; write the destination as s3+https://BUCKET.HOST/PREFIX?addressing=virtual"
                         : ""));

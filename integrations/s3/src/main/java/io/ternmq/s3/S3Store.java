@@ -142,6 +142,18 @@ final class S3Store implements BackupStore {
     }
 
     @Override
+    public List<String> namesAfter(String prefix, String after, int countMax) throws IOException {
+        renew();
+        return client.list(prefix, after, countMax).stream().map(Listed::name).toList();
+    }
+
+    @Override
+    public boolean exists(String name) throws IOException {
+        renew();
+        return client.exists(name);
+    }
+
+    @Override
     public byte[] get(String name, int bytesMax) throws IOException {
         renew();
         return client.get(name, bytesMax);

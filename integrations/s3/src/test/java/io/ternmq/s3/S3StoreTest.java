@@ -124,6 +124,30 @@ class S3StoreTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"bucket", "encrypted-bucket", "directory", "encrypted-directory"})
+    void aStoreFindsAFileAndTheNamesAfterIt(String kind) throws IOException {
+        String key = "encryption-key=" + Files.writeString(folder.resolve("names.key"), "1".repeat(64));
+        String plain = kind.endsWith("bucket") ? destination(kind, "keys") : folder.resolve(kind) + "";
+        String separator = kind.endsWith("bucket") ? "&" : "?";
+        BackupStore store = BackupStore.of(kind.startsWith("encrypted") ? plain + separator + key : plain, CLOCK);
+        assertThat(store.exists("file-0")).isFalse();
+        try (Closeable lock = store.lock()) {
+            for (int i = 4; i >= 0; i--) {
+                store.put("file-" + i, new byte[9], i);
+            }
+            store.put("other", new byte[1], 1);
+        }
+
+        assertThat(store.exists("file-0")).isTrue();
+        assertThat(store.exists("file-4")).isTrue();
+        assertThat(store.exists("file-")).isFalse();
+        assertThat(store.namesAfter("file-", "", 1)).containsExactly("file-0");
+        assertThat(store.namesAfter("file-", "file-1", 2)).containsExactly("file-2", "file-3");
+        assertThat(store.namesAfter("file-", "file-2x", Integer.MAX_VALUE)).containsExactly("file-3", "file-4");
+        assertThat(store.namesAfter("file-", "file-4", 5)).isEmpty();
+    }
+
     @Test
     void aListingHasEveryPage() throws IOException {
         BackupStore store = store("many");
@@ -132,7 +156,7 @@ class S3StoreTest {
         }
         var client = new S3Client(S3Address.parse(destination("many", "keys")), () -> KEYS, CLOCK);
 
-        assertThat(client.list("file", 2))
+        assertThat(client.list("file", "", 100, 2))
                 .extracting(S3Client.Listed::bytes)
                 .containsExactly(0L, 1L, 2L, 3L, 4L, 5L, 6L);
         store.delete(List.of("file-0", "never-there"));
