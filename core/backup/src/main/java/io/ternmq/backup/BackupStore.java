@@ -27,6 +27,28 @@ public interface BackupStore {
         BackupStore open(String destination, EpochClock clock);
     }
 
+    /** Says who wants the lock, and whose lock it may take away. */
+    interface Claim {
+        /** The claim of a writer that takes no lock away, and whose lock no claim takes. */
+        Claim ANONYMOUS = new Claim() {
+            @Override
+            public String holder() {
+                return "";
+            }
+
+            @Override
+            public boolean outranks(String holder) {
+                return false;
+            }
+        };
+
+        /** Returns at most 100 letters, digits, dots and hyphens. They are stored without encryption. */
+        String holder();
+
+        /** @param holder that of the claim which has the lock; empty if it is unknown */
+        boolean outranks(String holder) throws IOException;
+    }
+
     /**
      * Returns the store of a directory or a URL, without accessing it. Either may have the parameter
      * {@code encryption-key=FILE}.
@@ -68,6 +90,14 @@ public interface BackupStore {
      * @throws IOException if another writer holds the lock
      */
     Closeable lock() throws IOException;
+
+    /**
+     * Like {@link #lock()}, but takes the lock away from a writer that the claim outranks. If that writer still runs,
+     * its next {@link #put} or {@link #delete} fails.
+     */
+    default Closeable lock(Claim claim) throws IOException {
+        return lock();
+    }
 
     /** Returns the sizes of the files whose names begin with the prefix; negative for one that is unusable. */
     Map<String, Long> list(String prefix) throws IOException;

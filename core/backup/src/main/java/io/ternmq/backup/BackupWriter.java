@@ -35,6 +35,7 @@ public final class BackupWriter {
     private final Consumer<BackupProgress> progress;
     private final List<Runnable> confirmations = new ArrayList<>();
     private boolean mayAddHistory;
+    private boolean isServersOwn;
     private boolean isRecorded = true;
     private boolean acceptsReports;
     private long reportedMs;
@@ -60,6 +61,12 @@ public final class BackupWriter {
     /** Allows the backup although the store holds only backups of other servers. */
     public BackupWriter addingHistory(boolean isAllowed) {
         mayAddHistory = isAllowed;
+        return this;
+    }
+
+    /** Marks the backup as one that the server runs itself, so that the lock of its earlier ones does not block it. */
+    BackupWriter asServer() {
+        isServersOwn = true;
         return this;
     }
 
@@ -128,10 +135,24 @@ public final class BackupWriter {
         return new BackupHistory(log.logId(), restoreId);
     }
 
+    private BackupAdmin.@Nullable Site site() {
+        try {
+            // The oldest servers would not even reject the request.
+            return source.backups().status().history() == null
+                    ? null
+                    : source.backups().site();
+        } catch (AdminException e) {
+            if (e.isUnsupported()) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
     @SuppressWarnings("try") // the resource is only held, as a lock
     private Result write(int keep) throws IOException {
         BackupHistory history = history(); // only now, because a cluster chooses it at its first report
-        try (Closeable lock = store.lock()) {
+        try (Closeable lock = store.lock(new SiteClaim(store, site(), isServersOwn ? history.name() : null))) {
             List<String> warnings = new ArrayList<>();
             BackupManifest manifest = copy(history, warnings);
             if (!manifest.history().equals(history) || !history().equals(history)) {

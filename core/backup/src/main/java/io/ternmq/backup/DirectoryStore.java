@@ -9,6 +9,7 @@ import io.ternmq.log.storage.StorageFile;
 import io.ternmq.protocol.file.AtomicFile;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -20,12 +21,23 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Backups in a directory, which only its owner can read. Reading works on a read-only disk. */
+/**
+ * Backups in a directory, which only its owner can read. Reading works on a read-only disk.
+ *
+ * <p>A writer holds a file lock, and keeps an empty marker file whose name says who it is. It stops when its marker is
+ * missing, because another writer has then taken the lock away, or the directory is an unmounted mount point.
+ */
 final class DirectoryStore implements BackupStore {
     private static final String LOCK = "backup.lock";
     private static final String TEMPORARY = "backup.tmp";
+    private static final String MARKER = "backup.lock-";
+    private static final Pattern MARKER_NAME = Pattern.compile("backup\\.lock-[0-9a-f]+-(.*)\\.holder");
 
     /** Limits the size of one read or write, because the JDK caches a native buffer of that size for each thread. */
     private static final int TRANSFER_BYTES_MAX = 1024 * 1024;
@@ -33,6 +45,7 @@ final class DirectoryStore implements BackupStore {
     private final Path path;
     private @Nullable LogDirectory directory;
     private @Nullable DirectoryOwner owner;
+    private @Nullable String marker;
 
     DirectoryStore(Path path) {
         this.path = path;
@@ -60,6 +73,11 @@ final class DirectoryStore implements BackupStore {
 
     @Override
     public Closeable lock() throws IOException {
+        return lock(Claim.ANONYMOUS);
+    }
+
+    @Override
+    public Closeable lock(Claim claim) throws IOException {
         try {
             if (directory == null || Files.isDirectory(path)) {
                 owner = DirectoryOwner.of(path);
@@ -67,12 +85,14 @@ final class DirectoryStore implements BackupStore {
             if (directory == null) {
                 directory = DiskDirectory.open(path);
             }
-            Closeable lock = directory.lock(LOCK);
+            Closeable fileLock = lockFile(claim);
+            Closeable lock = () -> unlock(fileLock);
             try {
                 if (owner != null) {
                     owner.takeCreatedDirectories();
                 }
                 handOver(LOCK);
+                replaceMarkers(claim);
             } catch (IOException e) {
                 lock.close();
                 throw e;
@@ -85,6 +105,94 @@ final class DirectoryStore implements BackupStore {
         }
     }
 
+    /** A network share can keep the file lock of a lost machine for good, so a claim that outranks it replaces the file. */
+    private Closeable lockFile(Claim claim) throws IOException {
+        try {
+            return directory().lock(LOCK);
+        } catch (DirectoryLockedException locked) {
+            List<Matcher> markers = names().stream()
+                    .map(MARKER_NAME::matcher)
+                    .filter(Matcher::matches)
+                    .toList();
+            for (Matcher other : markers) {
+                if (!claim.outranks(other.group(1))) {
+                    throw locked;
+                }
+            }
+            if (markers.isEmpty()) {
+                throw locked;
+            }
+            directory().delete(LOCK);
+            return directory().lock(LOCK);
+        }
+    }
+
+    /** Creates its marker before it deletes the others, so that at most one of two simultaneous writers keeps one. */
+    private void replaceMarkers(Claim claim) throws IOException {
+        String own =
+                MARKER + Long.toHexString(ThreadLocalRandom.current().nextLong()) + "-" + claim.holder() + ".holder";
+        try {
+            directory().open(own, OpenMode.CREATE).close();
+            marker = own;
+            handOver(own);
+        } catch (IOException e) {
+            // Pruning must work on a disk that is too full even for an empty file.
+            if (!claim.holder().isEmpty()) {
+                throw e;
+            }
+        }
+        for (String name : names()) {
+            if (name.equals(TEMPORARY) || (name.startsWith(MARKER) && !name.equals(own))) {
+                directory().delete(name);
+            }
+        }
+    }
+
+    private void unlock(Closeable fileLock) throws IOException {
+        String own = marker;
+        marker = null;
+        try {
+            if (own != null) {
+                directory().delete(own + AtomicFile.TEMPORARY_SUFFIX);
+                directory().delete(own);
+            }
+        } catch (IOException unreachable) {
+            // ignored: the next writer deletes both files
+        }
+        fileLock.close();
+    }
+
+    private void requireLock() throws IOException {
+        if (marker != null && !exists(marker)) {
+            throw lockLost();
+        }
+    }
+
+    private IOException lockLost() {
+        return new IOException(
+                path + ": the lock is lost, because another backup has taken it or the directory was unmounted");
+    }
+
+    /** Reads no file's attributes, which would cost a request for each file of a network share. */
+    private List<String> names() throws IOException {
+        if (!(directory() instanceof DiskDirectory)) {
+            return directory().list();
+        }
+        try (Stream<Path> files = Files.list(path)) {
+            return files.map(file -> String.valueOf(file.getFileName())).toList();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    /** NFS remembers for up to a minute that a file is missing, unless the file's directory is opened. */
+    private StorageFile openCurrent(String name) throws IOException {
+        if (directory() instanceof DiskDirectory) {
+            Files.newDirectoryStream(path).close();
+        }
+        return directory().open(name, OpenMode.READ);
+    }
+
     private void handOver(String name) throws IOException {
         if (owner != null) {
             owner.take(path.resolve(name));
@@ -93,13 +201,19 @@ final class DirectoryStore implements BackupStore {
 
     @Override
     public Map<String, Long> list(String prefix) throws IOException {
+        List<String> names = names();
+        // Pruning would take the empty mount point for a store without manifests, and delete every piece.
+        if (marker != null && !names.contains(marker)) {
+            throw lockLost();
+        }
         Map<String, Long> sizes = new HashMap<>();
-        for (String name : directory().list()) {
-            if (name.startsWith(prefix)) {
+        for (String name : names) {
+            // Closing the lock's file would release the lock.
+            if (name.startsWith(prefix) && !name.startsWith(LOCK) && !Files.isDirectory(path.resolve(name))) {
                 try (StorageFile file = directory().open(name, OpenMode.READ)) {
                     sizes.put(name, file.size());
                 } catch (NoSuchFileException pruned) {
-                    // deleted since the listing
+                    requireLock(); // otherwise the file was deleted since the listing
                 } catch (AccessDeniedException foreign) { // e.g. a marker file that root created
                     sizes.put(name, -1L);
                 }
@@ -110,8 +224,9 @@ final class DirectoryStore implements BackupStore {
 
     @Override
     public List<String> namesAfter(String prefix, String after, int countMax) throws IOException {
-        return directory().list().stream()
+        return names().stream()
                 .filter(name -> name.startsWith(prefix) && name.compareTo(after) > 0)
+                .filter(name -> !name.endsWith(AtomicFile.TEMPORARY_SUFFIX))
                 .sorted()
                 .limit(countMax)
                 .toList();
@@ -120,18 +235,18 @@ final class DirectoryStore implements BackupStore {
     @Override
     public boolean exists(String name) throws IOException {
         try {
-            directory().open(name, OpenMode.READ).close();
+            openCurrent(name).close();
             return true;
         } catch (NoSuchFileException missing) {
             return false;
         } catch (AccessDeniedException foreign) {
-            return directory().list().contains(name);
+            return names().contains(name);
         }
     }
 
     @Override
     public byte[] get(String name, int bytesMax) throws IOException {
-        try (StorageFile file = directory().open(name, OpenMode.READ)) {
+        try (StorageFile file = openCurrent(name)) {
             if (file.size() > bytesMax) {
                 throw new IOException(name + ": " + file.size() + " bytes (expected: at most " + bytesMax + ")");
             }
@@ -149,8 +264,11 @@ final class DirectoryStore implements BackupStore {
 
     @Override
     public void put(String name, byte[] bytes, int length) throws IOException {
-        try (StorageFile file = directory().open(TEMPORARY, OpenMode.CREATE)) {
-            handOver(TEMPORARY);
+        requireLock();
+        // A writer that has lost the lock may still be writing its own temporary file.
+        String temporary = marker == null ? TEMPORARY : marker + AtomicFile.TEMPORARY_SUFFIX;
+        try (StorageFile file = directory().open(temporary, OpenMode.CREATE)) {
+            handOver(temporary);
             for (int at = 0; at < length; at += TRANSFER_BYTES_MAX) {
                 file.write(ByteBuffer.wrap(bytes, at, Math.min(TRANSFER_BYTES_MAX, length - at)), at);
             }
@@ -158,7 +276,8 @@ final class DirectoryStore implements BackupStore {
         } catch (IOException e) {
             throw new IOException("cannot write to " + path + ": " + e.getMessage(), e);
         }
-        directory().rename(TEMPORARY, name);
+        requireLock();
+        directory().rename(temporary, name);
         directory().fsync();
     }
 
@@ -178,6 +297,7 @@ final class DirectoryStore implements BackupStore {
     @Override
     public void delete(Collection<String> names) throws IOException {
         for (String name : names) {
+            requireLock();
             directory().delete(name);
         }
         directory().fsync();

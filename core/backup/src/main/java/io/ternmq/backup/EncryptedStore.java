@@ -77,8 +77,13 @@ final class EncryptedStore implements BackupStore {
 
     @Override
     public Closeable lock() throws IOException {
+        return lock(Claim.ANONYMOUS);
+    }
+
+    @Override
+    public Closeable lock(Claim claim) throws IOException {
         BackupKey unused = key(); // fails before a directory is created
-        return files.lock();
+        return files.lock(claim);
     }
 
     @Override

@@ -282,8 +282,9 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
         String problem = "see the server log";
         long pauseMs = Math.min(settings.intervalMs(), RETRY_MS_MAX);
         try {
-            BackupWriter.Result result =
-                    new BackupWriter(owner.get(), store(), pacer, now -> progress = now).run(settings.keep());
+            BackupWriter.Result result = new BackupWriter(owner.get(), store(), pacer, now -> progress = now)
+                    .asServer()
+                    .run(settings.keep());
             BackupSummary backup = result.backup();
             LOG.info(
                     "Backup {} is complete in {}: {} of {} bytes copied",

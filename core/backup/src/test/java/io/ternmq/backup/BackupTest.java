@@ -370,15 +370,16 @@ class BackupTest {
         assertThat(new BackupCatalog(store).prune(1)).containsExactly(oldest);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"backup.tmp", "backup.lock"})
+    @Test
     @EnabledOnOs({OS.LINUX, OS.MAC})
-    void aLinkInTheDestinationIsNotWrittenThrough(String name) throws IOException {
+    void aLinkInTheDestinationIsNotWrittenThrough() throws IOException {
         Path outside = Files.writeString(folder.resolve("outside"), "mine");
-        Files.createSymbolicLink(
-                Files.createDirectories(folder.resolve("backups")).resolve(name), outside);
+        Path backups = Files.createDirectories(folder.resolve("backups"));
+        Files.createSymbolicLink(backups.resolve("backup.lock"), outside);
+        Files.createSymbolicLink(backups.resolve("backup.tmp"), outside);
 
         assertThatThrownBy(() -> open("data", KEEP_ALL).backUp(store, 0)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> store.put("file", new byte[1], 1)).isInstanceOf(IOException.class);
         assertThat(outside).hasContent("mine");
     }
 
@@ -580,10 +581,7 @@ class BackupTest {
         BackedUpNode node = open("data", KEEP_ALL);
         node.put("a", 12);
         node.backUp(store, 0);
-        List<String> names = store.list("").keySet().stream()
-                .filter(name -> !name.equals("backup.lock"))
-                .sorted()
-                .toList();
+        List<String> names = store.list("").keySet().stream().sorted().toList();
         var random = new Random(1);
         int losses = 0;
         for (int i = 0; i < 24; i++) {

@@ -13,7 +13,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
 import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +35,6 @@ final class CredentialsIssuer {
     private static final String AUTHORIZATION = "AWS_CONTAINER_AUTHORIZATION_TOKEN";
     private static final String AUTHORIZATION_FILE = AUTHORIZATION + "_FILE";
     private static final Pattern PATH = Pattern.compile("/[\\w./~?&=:+-]*");
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int RESPONSE_BYTES_MAX = 64 * 1024;
 
     private final String origin;
@@ -134,7 +132,7 @@ final class CredentialsIssuer {
     /** @param shownUri names the request in errors */
     private static String send(HttpRequest request, String shownUri) throws IOException {
         String what = "credentials: " + request.method() + " " + shownUri;
-        S3Http.Response response = S3Http.send(what, () -> request, RESPONSE_BYTES_MAX, TIMEOUT);
+        S3Http.Response response = new S3Http().send(what, () -> request, RESPONSE_BYTES_MAX);
         if (!response.isSuccess()) {
             throw new IOException(what + " failed: " + response.describe());
         }

@@ -6,10 +6,8 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpRequest;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -25,7 +23,6 @@ import org.agrona.concurrent.EpochClock;
 /** The requests that backups need. Not thread-safe. */
 final class S3Client {
     private static final int PAGE_SIZE = 1_000;
-    private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(2);
     private static final int TEXT_BYTES_MAX = 4 * 1024 * 1024;
     private static final int HTTP_RANGE_NOT_SATISFIABLE = 416;
     private static final byte[] NO_BODY = {};
@@ -38,6 +35,14 @@ final class S3Client {
     private final S3Address address;
     private final S3Signature signature;
     private final EpochClock clock;
+    private final S3Http http = new S3Http();
+
+    /** Runs before each attempt of a request, and throws if the request must no longer be sent. */
+    interface Guard {
+        Guard NONE = () -> {};
+
+        void check() throws IOException;
+    }
 
     /** An object in a listing. The modification time comes from the storage server's clock. */
     record Listed(String name, long bytes, Instant modified, String storageClass) {
@@ -57,14 +62,15 @@ final class S3Client {
     }
 
     byte[] get(String name, int bytesMax) throws IOException {
-        return request("GET", path(name), NO_BODY, 0, Math.max(bytesMax, TEXT_BYTES_MAX))
+        return read("GET", path(name), Math.max(bytesMax, TEXT_BYTES_MAX))
                 .body()
                 .toByteArray();
     }
 
     /** Asks for the first byte, because the response to HEAD cannot say whether the object or its bucket is missing. */
     boolean exists(String name) throws IOException {
-        Response response = send("GET", path(name), Map.of("range", "bytes=0-0"), NO_BODY, 0, Integer.MAX_VALUE);
+        Response response =
+                send("GET", path(name), Map.of("range", "bytes=0-0"), NO_BODY, 0, Integer.MAX_VALUE, Guard.NONE);
         if (response.isSuccess()
                 || response.status() == HTTP_RANGE_NOT_SATISFIABLE // an empty object
                 || response.describe().contains("InvalidObjectState")) {
@@ -78,7 +84,7 @@ final class S3Client {
 
     /** Returns whether Intelligent-Tiering has archived the object, which a listing does not show. */
     boolean isInArchiveTier(String name) throws IOException {
-        return request("HEAD", path(name), NO_BODY, 0, TEXT_BYTES_MAX)
+        return read("HEAD", path(name), TEXT_BYTES_MAX)
                 .headers()
                 .firstValue("x-amz-archive-status")
                 .isPresent();
@@ -86,22 +92,45 @@ final class S3Client {
 
     /** Uploads an object. The server verifies the bytes against the hash in the request's signature. */
     void put(String name, byte[] bytes, int length) throws IOException {
-        requireEncrypted(request("PUT", path(name), bytes, length, TEXT_BYTES_MAX));
+        put(name, bytes, length, Guard.NONE);
     }
 
-    /** Like {@link #put}, but returns false instead of replacing an object. */
-    boolean create(String name, byte[] bytes) throws IOException {
-        Map<String, String> headers = uploadHeaders(bytes, bytes.length);
-        headers.put("if-none-match", "*");
-        try {
-            requireEncrypted(request("PUT", path(name), headers, bytes, bytes.length, TEXT_BYTES_MAX));
-            return true;
-        } catch (FileAlreadyExistsException exists) {
+    void put(String name, byte[] bytes, int length, Guard guard) throws IOException {
+        requireStored(name, upload(name, bytes, length, Map.of(), guard));
+    }
+
+    /** Like {@link #put}, but returns false if the condition's header has kept the server from replacing an object. */
+    boolean create(String name, byte[] bytes, Map<String, String> condition) throws IOException {
+        Response response = upload(name, bytes, bytes.length, condition, Guard.NONE);
+        if (response.saysExists()) {
             return false;
         }
+        requireStored(name, response);
+        return true;
     }
 
-    private void requireEncrypted(Response response) throws IOException {
+    /** Tries to replace an existing, empty object, and returns whether the condition's header has prevented that. */
+    boolean keeps(String name, Map<String, String> condition) throws IOException {
+        Response response = upload(name, NO_BODY, 0, condition, Guard.NONE);
+        boolean isRejected = response.status() == HttpURLConnection.HTTP_BAD_REQUEST
+                || response.status() == HttpURLConnection.HTTP_NOT_IMPLEMENTED;
+        if (!response.isSuccess() && !response.saysExists() && !isRejected) {
+            throw failure("PUT", path(name), response);
+        }
+        return response.saysExists();
+    }
+
+    private Response upload(String name, byte[] bytes, int length, Map<String, String> condition, Guard guard)
+            throws IOException {
+        Map<String, String> headers = uploadHeaders(bytes, length);
+        headers.putAll(condition);
+        return send("PUT", path(name), headers, bytes, length, TEXT_BYTES_MAX, guard);
+    }
+
+    private void requireStored(String name, Response response) throws IOException {
+        if (!response.isSuccess()) {
+            throw failure("PUT", path(name), response);
+        }
         // Some providers confirm the encryption under a prefix of their own, such as x-oss-.
         if (address.parameters().containsKey(S3Address.SSE)
                 && response.headers().map().keySet().stream().noneMatch(ENCRYPTED.asMatchPredicate())) {
@@ -111,10 +140,14 @@ final class S3Client {
     }
 
     void delete(String name) throws IOException {
-        try {
-            Response unused = request("DELETE", path(name), NO_BODY, 0, TEXT_BYTES_MAX);
-        } catch (NoSuchFileException gone) {
-            // some S3-compatible servers report a missing object, but Amazon S3 does not
+        delete(name, Guard.NONE);
+    }
+
+    void delete(String name, Guard guard) throws IOException {
+        Response response = send("DELETE", path(name), Map.of(), NO_BODY, 0, TEXT_BYTES_MAX, guard);
+        // Some S3-compatible servers report a missing object, but Amazon S3 does not.
+        if (!response.isSuccess() && !response.describe().contains("NoSuchKey")) {
+            throw failure("DELETE", path(name), response);
         }
     }
 
@@ -136,11 +169,7 @@ final class S3Client {
                     + S3Signature.encode(address.prefix() + namePrefix)
                     + (after.isEmpty() ? "" : "&start-after=" + S3Signature.encode(address.prefix() + after));
             List<Listed> page = new ArrayList<>();
-            String next = parse(
-                    request("GET", "?" + query, NO_BODY, 0, TEXT_BYTES_MAX)
-                            .body()
-                            .toByteArray(),
-                    page);
+            String next = parse(read("GET", "?" + query, TEXT_BYTES_MAX).body().toByteArray(), page);
             if (!next.isEmpty() && next.equals(token)) {
                 throw new IOException(location() + ": the listing repeats a page");
             }
@@ -204,15 +233,8 @@ final class S3Client {
         return headers;
     }
 
-    private Response request(String method, String rest, byte[] body, int length, int bytesMax) throws IOException {
-        return request(
-                method, rest, method.equals("PUT") ? uploadHeaders(body, length) : Map.of(), body, length, bytesMax);
-    }
-
-    private Response request(
-            String method, String rest, Map<String, String> headers, byte[] body, int length, int bytesMax)
-            throws IOException {
-        Response response = send(method, rest, headers, body, length, bytesMax);
+    private Response read(String method, String rest, int bytesMax) throws IOException {
+        Response response = send(method, rest, Map.of(), NO_BODY, 0, bytesMax, Guard.NONE);
         if (!response.isSuccess()) {
             throw failure(method, rest, response);
         }
@@ -220,18 +242,19 @@ final class S3Client {
     }
 
     private Response send(
-            String method, String rest, Map<String, String> headers, byte[] body, int length, int bytesMax)
+            String method, String rest, Map<String, String> headers, byte[] body, int length, int bytesMax, Guard guard)
             throws IOException {
         URI uri = address.uri(rest);
         String bodyHash = S3Signature.hash(body, length);
 
         S3Http.Attempt signed = () -> {
+            guard.check();
             HttpRequest.Builder request =
                     HttpRequest.newBuilder(uri).method(method, HttpRequest.BodyPublishers.ofByteArray(body, 0, length));
             signature.headers(method, uri, bodyHash, headers, clock.time()).forEach(request::header);
             return request.build();
         };
-        return S3Http.send(location() + ": " + method, signed, bytesMax, REQUEST_TIMEOUT);
+        return http.send(location() + ": " + method, signed, bytesMax);
     }
 
     private IOException failure(String method, String rest, Response response) {
@@ -239,9 +262,6 @@ final class S3Client {
         String problem = response.describe();
         if (problem.contains("NoSuchKey")) {
             return new NoSuchFileException(uri.getPath());
-        }
-        if (response.status() == HttpURLConnection.HTTP_PRECON_FAILED) {
-            return new FileAlreadyExistsException(uri.getPath());
         }
         if (problem.contains("InvalidObjectState")) {
             return new IOException(uri.getPath() + " is archived; restore the bucket's archived objects with its"

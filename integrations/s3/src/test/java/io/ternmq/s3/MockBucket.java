@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,12 +17,16 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
 /**
  * A virtual-hosted bucket on the loopback address, with what SeaweedFS lacks: Object Lock's demand for a checksum, KMS,
- * and archived objects. It checks no signatures.
+ * archived objects, other providers' conditional writes, and faults. It checks no signatures.
  */
 final class MockBucket implements AutoCloseable {
     static final String SSE = "x-amz-server-side-encryption";
@@ -36,11 +41,22 @@ final class MockBucket implements AutoCloseable {
     volatile String defaultClass = "STANDARD";
     volatile boolean encrypts = true;
 
+    /** The header that forbids replacing an object. With a provider's own, the standard one is rejected. */
+    volatile String condition = "If-None-Match";
+
+    /** Each of these handles one request instead of the bucket. */
+    final Queue<HttpHandler> faults = new ConcurrentLinkedQueue<>();
+
+    final List<Integer> clientPorts = new CopyOnWriteArrayList<>();
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+
     private final Map<String, Stored> objects = new ConcurrentSkipListMap<>();
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
     MockBucket() throws IOException {
         server.createContext("/", this::handle);
+        server.setExecutor(threads);
         server.start();
     }
 
@@ -55,6 +71,12 @@ final class MockBucket implements AutoCloseable {
 
     private void handle(HttpExchange call) throws IOException {
         requests.add(call.getRequestHeaders());
+        clientPorts.add(call.getRemoteAddress().getPort());
+        HttpHandler fault = faults.poll();
+        if (fault != null) {
+            fault.handle(call);
+            return;
+        }
         String key = call.getRequestURI().getPath().substring(1);
         byte[] body = call.getRequestBody().readAllBytes();
         Stored stored = objects.get(key);
@@ -65,6 +87,15 @@ final class MockBucket implements AutoCloseable {
         }
         if (encryption != null && encrypts) {
             call.getResponseHeaders().add(SSE, encryption);
+        }
+        boolean isStandard = !condition.startsWith("x-");
+        if (!isStandard && call.getRequestHeaders().containsKey("If-None-Match")) {
+            respond(call, 501, "<Code>NotImplemented</Code>");
+            return;
+        }
+        if (stored != null && call.getRequestHeaders().containsKey(condition)) {
+            respond(call, condition.endsWith("overwrite") ? 409 : 412, "<Code>FileAlreadyExists</Code>");
+            return;
         }
         switch (call.getRequestMethod()) {
             case "PUT" -> {
@@ -135,5 +166,6 @@ final class MockBucket implements AutoCloseable {
     @Override
     public void close() {
         server.stop(0);
+        threads.shutdownNow();
     }
 }

@@ -3,6 +3,7 @@ package io.ternmq.s3;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -124,6 +126,35 @@ class S3CredentialsTest {
 
     private S3Credentials.Source source(String query, Map<String, String> environment) {
         return S3Credentials.source(S3Address.parse("s3+http://127.0.0.1:1/bucket?" + query), environment, nowMs::get);
+    }
+
+    @Test
+    void theOldCredentialsServeWhileARenewalStallsOrFailsUntilTheyExpire() throws IOException {
+        var old = new S3Credentials("old", "s", "t");
+        var stall = new Semaphore(0);
+        var credentials = new TemporaryCredentials(
+                () -> {
+                    if (issued.incrementAndGet() == 1) {
+                        return new TemporaryCredentials.Issued(old, expiration());
+                    }
+                    stall.acquireUninterruptibly();
+                    throw new IOException("the issuer is down");
+                },
+                nowMs::get);
+        assertThat(credentials.get()).isEqualTo(old);
+
+        nowMs.set(Duration.ofMinutes(57).toMillis());
+        assertThat(credentials.get()).isEqualTo(old);
+        assertThat(credentials.get()).isEqualTo(old);
+        await().until(() -> issued.get() == 2);
+        stall.release(Integer.MAX_VALUE);
+        await().until(() -> {
+            nowMs.addAndGet(5_000);
+            return credentials.get().equals(old) && issued.get() == 3;
+        });
+
+        nowMs.set(Duration.ofMinutes(60).toMillis());
+        assertThatThrownBy(credentials::get).hasMessage("the issuer is down");
     }
 
     @Test

@@ -164,17 +164,35 @@ class S3StoreTest {
     }
 
     @Test
-    void aSecondWriterIsRejectedAndAStalledOneGivesUp() throws IOException {
+    void aSecondWriterIsRejectedUnlessItOutranksTheFirstWhichThenChangesNothing() throws IOException {
         var aheadMs = new AtomicLong();
         BackupStore first = BackupStore.of(destination("locked", "keys"), () -> CLOCK.time() + aheadMs.get());
-        try (Closeable lock = first.lock()) {
-            assertThatThrownBy(store("locked")::lock).hasMessageStartingWith("another backup is running");
-            aheadMs.set(Duration.ofMinutes(7).toMillis());
-            assertThatThrownBy(() -> first.delete(List.of("x"))).hasMessageContaining("not renewed in time");
-            aheadMs.set(0);
+        BackupStore second = store("locked");
+        try (Closeable lock = first.lock(new Ranked("old", ""))) {
+            aheadMs.set(Duration.ofMinutes(2).toMillis()); // the next request renews the lock
+            first.put("old", new byte[1], 1);
+            assertThat(second.list("backup.lock")).hasSize(1);
+            assertThatThrownBy(second::lock).hasMessageStartingWith("another backup is running");
+            assertThatThrownBy(() -> second.lock(new Ranked("new", "other")))
+                    .hasMessageStartingWith("another backup is running");
+
+            try (Closeable taken = second.lock(new Ranked("new", "old"))) {
+                second.put("new", new byte[1], 1);
+                assertThatThrownBy(() -> first.delete(List.of("new"))).hasMessageContaining("the lock is lost");
+            }
+            aheadMs.set(Duration.ofMinutes(4).toMillis()); // a renewal does not bring the lock back
+            assertThatThrownBy(() -> first.put("new", new byte[2], 2)).hasMessageContaining("the lock is lost");
+            assertThatThrownBy(() -> first.delete(List.of("new"))).hasMessageContaining("the lock is lost");
         }
-        store("locked").lock().close();
-        assertThat(first.list("")).isEmpty();
+        first.lock().close();
+        assertThat(first.list("")).isEqualTo(Map.of("old", 1L, "new", 1L));
+    }
+
+    private record Ranked(String holder, String outranked) implements BackupStore.Claim {
+        @Override
+        public boolean outranks(String other) {
+            return other.equals(outranked);
+        }
     }
 
     @Test

@@ -109,7 +109,10 @@ final class DirectoryLock implements Closeable {
 
     @Override
     public void close() throws IOException {
-        channel.close();
-        HELD.remove(file);
+        try {
+            channel.close();
+        } finally { // closing fails on a network share that was unmounted, and the lock is gone all the same
+            HELD.remove(file);
+        }
     }
 }
