@@ -28,6 +28,11 @@ final class HashMultiset {
         return isLeft;
     }
 
+    /** Also finds a hash that is taken. */
+    boolean contains(long hash) {
+        return Arrays.binarySearch(sorted, hash) >= 0;
+    }
+
     void putAllBack() {
         taken.clear();
     }

@@ -156,7 +156,7 @@ record MessageContent(
         return hash;
     }
 
-    private static long mix(long seed, String text) {
+    static long mix(long seed, String text) {
         long hash = mix(seed, text.length());
         for (int i = 0; i < text.length(); i++) {
             hash = mix(hash, text.charAt(i));

@@ -1,14 +1,13 @@
 package io.ternmq.cli.operator;
 
-import io.ternmq.InvalidRequestException;
 import io.ternmq.TernMQ;
+import io.ternmq.admin.BackupAdmin.Site;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.ServerOptions;
-import io.ternmq.cli.copy.CopyCount;
 import io.ternmq.cli.copy.CopyEndpoint;
-import io.ternmq.cli.copy.Keep;
 import io.ternmq.cli.copy.QueueCopy;
+import io.ternmq.cli.copy.TailAppend;
 import io.ternmq.cli.copy.TopicAppend;
 import io.ternmq.protocol.file.AtomicFile;
 import io.ternmq.runtime.EngineMQ;
@@ -16,13 +15,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the messages that a replaced site has stored after its standby's last round, and appends them to the new site.
@@ -31,41 +31,61 @@ public final class TailRecovery implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final List<TernMQ> opened = new ArrayList<>();
-    private final List<TopicAppend.Source> sources = new ArrayList<>();
-    private final List<Long> branchTimesMs;
     /** Lists the appended topics. The new site may delete their messages, which a repetition must not take for lost. */
     private final Path progress;
 
     private final Set<String> appended = new TreeSet<>();
     private final Consumer<String> notices;
-    private final CopyEndpoint target;
-
-    public record LostMessage(String topic, String id, Instant stored, List<String> keys, int bytes) {}
+    private final TailAppend tail;
 
     /**
      * @param shards for each shard of the replaced site, a directory that an embedded queue can open
-     * @param branchTimesMs by shard, the time until which both sites have the same log
+     * @param branches the sites whose branch times limit what both logs share; the earliest counts
      * @param history the name of the new site's history
      */
     public TailRecovery(
-            CommandContext context, ServerOptions server, List<Path> shards, List<Long> branchTimesMs, String history)
+            CommandContext context, ServerOptions server, List<Path> shards, List<Site> branches, String history)
             throws IOException {
         this.progress = shards.get(0).resolve("appended-to-" + NameEscaping.escape(history));
         if (Files.exists(progress)) {
             appended.addAll(Files.readAllLines(progress));
         }
-        this.branchTimesMs = branchTimesMs;
         this.notices = notice -> context.err().println("tern standby tail: " + notice);
         try {
-            this.target = endpoint(server.api(context, Map.of()));
+            CopyEndpoint target = endpoint(server.api(context, Map.of()));
+            List<TopicAppend.Source> sources = new ArrayList<>();
             for (Path shard : shards) {
-                CopyEndpoint source = endpoint(CopyCommand.openFile(CopyCommand.FILE + shard.toAbsolutePath()));
+                CopyEndpoint source = endpoint(open(shard));
                 sources.add(new TopicAppend.Source(QueueCopy.source(source, null), source));
             }
+            List<Long> timesMs = IntStream.range(0, shards.size())
+                    .mapToObj(shard -> branchTimeMs(branches, shard))
+                    .toList();
+            this.tail = new TailAppend(sources, timesMs, target, notices);
         } catch (RuntimeException e) {
             opened.forEach(TernMQ::close);
             throw e;
         }
+    }
+
+    /** Returns the site that a kept log belongs to; null if it has none. */
+    public static @Nullable Site siteOf(Path metadataShard) {
+        try (TernMQ queue = open(metadataShard)) {
+            return EngineMQ.engineOf(queue).serverAdmin().backups().site();
+        }
+    }
+
+    private static TernMQ open(Path shard) {
+        return CopyCommand.openFile(CopyCommand.FILE + shard.toAbsolutePath());
+    }
+
+    /** A shard without a time of its own was added after the metadata shard's. */
+    private static long branchTimeMs(List<Site> branches, int shard) {
+        return branches.stream()
+                .map(Site::branchTimesMs)
+                .mapToLong(timesMs -> timesMs.get(shard < timesMs.size() ? shard : 0))
+                .min()
+                .orElseThrow();
     }
 
     private CopyEndpoint endpoint(TernMQ queue) {
@@ -73,61 +93,22 @@ public final class TailRecovery implements AutoCloseable {
         return new CopyEndpoint(EngineMQ.engineOf(queue), TIMEOUT, false);
     }
 
-    /** Visits the messages that the new site lacks, and returns their topics. Reports those that cannot be appended. */
-    public Set<String> list(Consumer<LostMessage> visitor) {
-        Set<String> topics = new TreeSet<>();
-        for (String topic : TopicAppend.topics(sources)) {
-            if (appended.contains(topic)) {
-                notices.accept("skipped '" + NameEscaping.unescape(topic) + "', to which an earlier command has"
-                        + " appended; to compare it again, delete " + progress);
-                continue;
-            }
-            TopicAppend append = of(topic);
-            long[] leftOut = {0};
-            append.list(message -> {
-                if (!append.canRun()) {
-                    leftOut[0]++;
-                    return;
-                }
-                topics.add(topic);
-                visitor.accept(new LostMessage(
-                        NameEscaping.unescape(topic),
-                        message.id(),
-                        message.storedAt(),
-                        message.headers().keys(),
-                        message.body().length));
-            });
-            reportLeftOut(leftOut[0], "dead letters or retries", topic);
-            reportLeftOut(append.undecidedCount(), "undecided transactional messages", topic);
+    /** Visits the messages that the new site lacks, and returns the topics to append to. */
+    public Set<String> list(Consumer<TailAppend.LostMessage> visitor) {
+        for (String topic : appended) {
+            notices.accept("skipped '" + NameEscaping.unescape(topic) + "', to which an earlier command has"
+                    + " appended; to compare it again, delete " + progress);
         }
-        return topics;
-    }
-
-    private void reportLeftOut(long count, String kind, String topic) {
-        if (count > 0) {
-            notices.accept("not recovered: " + count + " " + kind + " in '" + NameEscaping.unescape(topic) + "'");
-        }
+        return tail.list(topic -> !appended.contains(topic), visitor);
     }
 
     /** Appends to the topics that {@link #list} has returned. Returns whether the new site then lacks no message. */
     public boolean append(Set<String> topics) throws IOException {
-        boolean isComplete = true;
-        for (String topic : topics) {
-            try {
-                CopyCount count = of(topic).run();
-                isComplete &= count.source() == count.target();
-                appended.add(topic);
-                AtomicFile.replace(progress, String.join("\n", appended));
-            } catch (InvalidRequestException rejection) { // the other topics need not wait for this one
-                notices.accept(String.valueOf(rejection.getMessage()));
-                isComplete = false;
-            }
+        Set<String> complete = topics.isEmpty() ? topics : tail.append(topics);
+        if (appended.addAll(complete)) {
+            AtomicFile.replace(progress, String.join("\n", appended));
         }
-        return isComplete;
-    }
-
-    private TopicAppend of(String topic) {
-        return new TopicAppend(sources, target, topic, topic, Keep.parse(null), notices).since(branchTimesMs);
+        return complete.equals(topics);
     }
 
     @Override

@@ -4,13 +4,17 @@ import io.ternmq.admin.BackupAdmin.Site;
 import io.ternmq.backup.StandbyDirectory;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.QueueCommand;
+import io.ternmq.cli.copy.TailAppend;
 import io.ternmq.cli.operator.TailRecovery;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Fields;
 import io.ternmq.client.json.JsonText;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
@@ -21,13 +25,16 @@ import picocli.CommandLine.Option;
         description = {
             "Lists the messages that only the old site has after a failover, and can append them to the new site at"
                     + " --connect. Run it on the old site, once that has been started with --standby. Safe to repeat.",
-            "With --json it prints one object for each message: topic, id, stored, keys, bytes."
+            "With --json it prints one object for each message: topic, id, stored, keys, bytes, kind. The kinds dead-letter"
+                    + " and retry are listed, but not appended."
         },
         footer = {
             "  tern standby tail --data /var/lib/ternmq --connect new:9876",
             "  tern standby tail --data /var/lib/ternmq --connect new:9876 --append"
         })
 final class StandbyTailCommand extends QueueCommand {
+    private static final String DIVERGED = "diverged-";
+
     @Option(names = "--data", paramLabel = "DIR", description = "the old site's data directory (default: ./data)")
     private Path data = Path.of("data");
 
@@ -35,6 +42,7 @@ final class StandbyTailCommand extends QueueCommand {
     private boolean appends;
 
     private long count;
+    private long listedOnlyCount;
 
     StandbyTailCommand(CommandContext context) {
         super(context);
@@ -47,39 +55,74 @@ final class StandbyTailCommand extends QueueCommand {
                 .filter(found -> !found.abandonedHistory().isEmpty())
                 .orElseThrow(() ->
                         new IOException(server.connect() + " has had no unplanned promotion (expected: the new site)"));
-        List<Path> shards = StandbyDirectory.diverged(data, site.abandonedHistory());
-        if (shards.isEmpty()) {
-            throw new IOException(data + " has no directory diverged-" + site.abandonedHistory()
-                    + ". Start the old site with" + " --standby, and wait until 'tern standby status' succeeds");
-        }
         String history = server.administer(
                 context, admin -> String.valueOf(admin.backups().status().history()));
-        try (var tail = new TailRecovery(context, server, shards, site.branchTimesMs(), history)) {
-            Set<String> topics = tail.list(this::print);
-            if (!appends || count == 0) {
-                context.err()
-                        .println("Messages that only the old site has: " + count
-                                + (count == 0 ? "" : ". To send them to the new site, add --append"));
-                return ExitStatus.OK;
+        boolean isComplete = true;
+        for (Map.Entry<List<Path>, List<Site>> kept : keptLogs(site, history).entrySet()) {
+            try (var tail = new TailRecovery(context, server, kept.getKey(), kept.getValue(), history)) {
+                Set<String> topics = tail.list(this::print);
+                isComplete &= !appends || tail.append(topics);
             }
-            boolean isComplete = tail.append(topics);
-            context.err()
-                    .println(
-                            isComplete
-                                    ? "Messages appended: " + count
-                                    : "The new site lacks some of the messages, for the reasons above");
-            return isComplete ? ExitStatus.OK : ExitStatus.FAILED;
         }
+        if (listedOnlyCount > 0) {
+            context.err().println("Dead letters and retries, which are only listed: " + listedOnlyCount);
+        }
+        context.err()
+                .println(isComplete ? summary() : "The new site lacks some of the messages, for the reasons above");
+        return isComplete ? ExitStatus.OK : ExitStatus.FAILED;
     }
 
-    private void print(TailRecovery.LostMessage message) {
-        count++;
+    /**
+     * Returns the shards of each log with a tail, and the sites that have branched off it. One is the log of the history
+     * that the new site has left. Another is that of a site which was promoted from the same history, and then lost.
+     */
+    private Map<List<Path>, List<Site>> keptLogs(Site site, String history) throws IOException {
+        Map<List<Path>, List<Site>> logs = new LinkedHashMap<>();
+        for (Path directory :
+                Files.isDirectory(data) ? StandbyDirectory.list(data, DIVERGED + "[0-9a-f-]+") : List.<Path>of()) {
+            String name = String.valueOf(directory.getFileName()).substring(DIVERGED.length());
+            List<Path> shards = StandbyDirectory.diverged(data, name);
+            if (shards.isEmpty() || name.equals(history)) {
+                continue;
+            }
+            if (name.equals(site.abandonedHistory())) {
+                logs.put(shards, List.of(site));
+            } else {
+                Site own = TailRecovery.siteOf(shards.get(0));
+                if (own != null && own.abandonedHistory().equals(site.abandonedHistory())) {
+                    logs.put(shards, List.of(site, own));
+                }
+            }
+        }
+        if (logs.isEmpty()) {
+            throw new IOException(data + " has no directory " + DIVERGED + site.abandonedHistory()
+                    + ". Start the old site with --standby, and wait until 'tern standby status' succeeds");
+        }
+        return logs;
+    }
+
+    private String summary() {
+        if (appends && count > 0) {
+            return "Messages appended: " + count;
+        }
+        return "Messages that only the old site has: " + count
+                + (count == 0 ? "" : ". To send them to the new site, add --append");
+    }
+
+    private void print(TailAppend.LostMessage message) {
+        boolean isListedOnly = !message.kind().equals(TailAppend.Kind.MESSAGE.word());
+        if (isListedOnly) {
+            listedOnlyCount++;
+        } else {
+            count++;
+        }
         context.out()
                 .println(
                         common.json()
                                 ? JsonText.line(Fields.ofRecord(message))
                                 : message.stored() + "  " + message.topic() + "  "
                                         + message.id().replaceAll("\\p{Cntrl}", "?") + "  "
-                                        + BackupText.size(message.bytes()));
+                                        + BackupText.size(message.bytes())
+                                        + (isListedOnly ? "  " + message.kind() : ""));
     }
 }

@@ -623,7 +623,7 @@ public final class Authentication implements Authenticator {
     private byte[] secret(Account account, @Nullable String sealed) {
         byte[] key = keys.known();
         if (sealed == null || key.length == 0) {
-            if (sealed != null) {
+            if (sealed != null && !keys.equals(SecretKeys.NONE)) { // an embedded queue has no key, and no logins
                 LOG.error("Cannot decrypt the secret of user {}: the key file is missing", account.name());
             }
             return new byte[0];
