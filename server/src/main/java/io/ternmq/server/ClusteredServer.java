@@ -61,6 +61,8 @@ import org.slf4j.LoggerFactory;
  * clients of the other shards to their leaders.
  */
 public final class ClusteredServer implements AutoCloseable {
+    private static final long LAST_ROUND_MS_MAX = 3_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(ClusteredServer.class);
     private static final long LEADERS_NS_MAX = TimeUnit.SECONDS.toNanos(5);
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -338,6 +340,7 @@ public final class ClusteredServer implements AutoCloseable {
             registered.close();
         }
         Optional.ofNullable(http).ifPresent(NodeHttp::markStopping);
+        runtime.services().flushBackup(LAST_ROUND_MS_MAX); // the other nodes may be stopping too
         for (int i = shards.size() - 1; i >= 0; i--) {
             shards.get(i).handOver();
         }

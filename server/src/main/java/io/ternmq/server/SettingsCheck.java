@@ -1,7 +1,7 @@
 package io.ternmq.server;
 
 import io.ternmq.admin.NodeReport.CertificateExpiry;
-import io.ternmq.backup.StandbyDirectory;
+import io.ternmq.backup.standby.StandbyDirectory;
 import io.ternmq.cli.argument.DatabaseUrl;
 import io.ternmq.http.api.InitialDefinitions;
 import io.ternmq.jdbc.JdbcProvider;

@@ -43,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  * all resources when {@link #close} returns. Several can run side by side, with separate ports and data directories.
  */
 public final class TernServer implements AutoCloseable {
+    /** It covers the claim of a server that has just started, and stays within the 30 s that Kubernetes gives. */
+    private static final long LAST_ROUND_MS_MAX = 10_000;
+
     private final ServerConfig serverConfig;
     private final NodeRuntime runtime;
     private final StandaloneShards running;
@@ -236,6 +239,15 @@ public final class TernServer implements AutoCloseable {
             kafka.close();
         }
         gateways.close();
+        try {
+            shards.forEach(ShardServer::closePorts);
+            runtime.services().flushBackup(LAST_ROUND_MS_MAX);
+        } finally {
+            closeShards();
+        }
+    }
+
+    private void closeShards() {
         try {
             running.close();
         } finally {

@@ -19,14 +19,14 @@ import javax.crypto.Cipher;
  * The copy of {@code access.key} in an encrypted destination, which all its backups share. The server sends the key
  * wrapped for the writer, because their connection may lack TLS.
  */
-final class AccessKeyCopy {
+public final class AccessKeyCopy {
     private static final String WRAPPING = "RSA/ECB/OAEPWithSHA-256AndMGF1Padding";
     private static final int WRAPPING_BITS = 2_048;
 
     private AccessKeyCopy() {}
 
     /** Returns the key; empty if the store has no intact copy. */
-    static byte[] read(BackupStore store, String fingerprint) {
+    public static byte[] read(BackupStore store, String fingerprint) {
         if (!store.isEncrypted() || fingerprint.isEmpty()) {
             return new byte[0];
         }
@@ -53,7 +53,7 @@ final class AccessKeyCopy {
     }
 
     /** Returns the server's key; empty if the server does not give it out. */
-    static byte[] fetch(BackupAdmin source) throws IOException {
+    public static byte[] fetch(BackupAdmin source) throws IOException {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
             generator.initialize(WRAPPING_BITS);

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class BackupCatalog {
     private final BackupStore store;
     private final List<BackupPiece> failed = new ArrayList<>();
+    /** The number of the round at which each history's rounds break off. */
+    private final Map<String, Long> gaps = new HashMap<>();
 
     /**
      * A backup in the store.
@@ -39,25 +41,27 @@ public final class BackupCatalog {
     public List<Checked> list() throws IOException {
         List<String> ids = BackupManifest.ids(store);
         Map<String, Long> stored = store.list(BackupPiece.PREFIX);
-        Set<String> marked = Set.copyOf(CorruptPieces.marked(stored.keySet()));
-        return check(
-                ids,
-                manifest -> manifest.pieces()
-                        .filter(piece -> !piece.isIn(stored) || marked.contains(piece.name()))
-                        .map(piece -> piece.name() + (stored.containsKey(piece.name()) ? " is corrupt" : " is missing"))
-                        .toList());
+        return check(ids, manifest -> damagedFiles(manifest, stored));
+    }
+
+    /** Describes the files of a backup that a listing of the pieces shows as missing or marked as corrupt. */
+    static List<String> damagedFiles(BackupManifest manifest, Map<String, Long> stored) {
+        return manifest.pieces()
+                .filter(piece -> !piece.isIn(stored) || stored.containsKey(piece.name() + CorruptPieces.MARKER_SUFFIX))
+                .map(piece -> piece.name() + (stored.containsKey(piece.name()) ? " is corrupt" : " is missing"))
+                .toList();
     }
 
     /**
      * Reads every file of the backups once, and compares it with its checksum.
      *
-     * @param id null for all backups
+     * @param id null for all backups, and the rounds that follow the newest of each history
      * @param progress receives the number of bytes read so far
      */
     public List<Checked> verify(@Nullable String id, LongConsumer progress) throws IOException {
         Map<String, Optional<String>> problems = new HashMap<>();
         AtomicLong bytes = new AtomicLong();
-        return check(
+        List<Checked> backups = check(
                 select(store, id),
                 manifest -> manifest.pieces()
                         .flatMap(piece -> problems
@@ -67,6 +71,25 @@ public final class BackupCatalog {
                                 })
                                 .stream())
                         .toList());
+        return id == null ? withGaps(backups) : backups;
+    }
+
+    /** Reads the rounds as a restore does, and adds a gap to the problems of the backup before it. */
+    private List<Checked> withGaps(List<Checked> newestFirst) throws IOException {
+        RoundsAsBackup rounds = RoundsAsBackup.of(store, null);
+        Set<String> seen = new HashSet<>();
+        List<Checked> all = new ArrayList<>();
+        for (Checked backup : newestFirst) {
+            String history = backup.summary == null ? null : backup.summary.history();
+            RoundsAsBackup.Gap gap = history != null && seen.add(history) ? rounds.gap(history) : null;
+            List<String> problems = new ArrayList<>(backup.problems);
+            if (history != null && gap != null) {
+                problems.add("the continuous backup has a gap, which the next backup closes: " + gap.reason());
+                gaps.put(history, gap.number());
+            }
+            all.add(new Checked(backup.id, backup.summary, problems));
+        }
+        return all;
     }
 
     /**
@@ -78,8 +101,9 @@ public final class BackupCatalog {
      */
     @SuppressWarnings("try") // the resource is only held, as a lock
     public boolean markCorrupt() throws IOException {
+        gaps.forEach((history, number) -> new StoredRounds(store, history).reportGap(number));
         if (failed.isEmpty()) {
-            return false;
+            return !gaps.isEmpty();
         }
         try (Closeable lock = store.lock()) {
             Map<String, Long> stored = store.list(BackupPiece.PREFIX);

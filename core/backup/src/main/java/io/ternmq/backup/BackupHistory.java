@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  *     UUID if an older version wrote it; otherwise empty. The UUID separates histories with the same timeline number.
  */
 public record BackupHistory(long clusterId, String restoreId) {
-    static final StateKey<String> RESTORE_ID =
+    public static final StateKey<String> RESTORE_ID =
             StateType.of(StateKind.RESTORE_ID, String.class).key();
 
     private static final Pattern NUMBERED = Pattern.compile("(\\d{1,9}):(.*)");
@@ -30,7 +30,7 @@ public record BackupHistory(long clusterId, String restoreId) {
         OfflineSettings.put(log, RESTORE_ID, current.onTimeline(current.timeline() + 1).restoreId);
     }
 
-    BackupHistory onTimeline(int timeline) {
+    public BackupHistory onTimeline(int timeline) {
         return new BackupHistory(clusterId, newRestoreId(timeline));
     }
 
@@ -43,7 +43,7 @@ public record BackupHistory(long clusterId, String restoreId) {
         return clusterId == other.clusterId && timeline() > 1;
     }
 
-    int timeline() {
+    public int timeline() {
         Matcher numbered = NUMBERED.matcher(restoreId);
         return numbered.matches() ? Integer.parseInt(numbered.group(1)) : restoreId.isEmpty() ? 1 : 2;
     }
@@ -55,11 +55,11 @@ public record BackupHistory(long clusterId, String restoreId) {
                 + (random.isEmpty() ? "" : "-" + random.substring(0, Math.min(SUFFIX_CHARS, random.length())));
     }
 
-    static int timelineOf(String name) {
+    public static int timelineOf(String name) {
         return Integer.parseInt(name.split("-", -1)[1]);
     }
 
-    static long clusterIdOf(String name) {
+    public static long clusterIdOf(String name) {
         return HexFormat.fromHexDigitsToLong(name, 0, name.indexOf('-'));
     }
 }

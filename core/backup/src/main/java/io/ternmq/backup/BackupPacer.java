@@ -41,7 +41,7 @@ public final class BackupPacer {
     }
 
     /** @throws InterruptedIOException if the backup was stopped */
-    void pause(long ms) throws IOException {
+    public void pause(long ms) throws IOException {
         try {
             if (stopped.await(ms, TimeUnit.MILLISECONDS)) {
                 throw new InterruptedIOException("stopped");
@@ -52,7 +52,7 @@ public final class BackupPacer {
         }
     }
 
-    long nowMs() {
+    public long nowMs() {
         return clock.time();
     }
 }

@@ -71,7 +71,7 @@ public final class BackupWriter {
     }
 
     /** Keeps the server from recording the backup, because it is deleted once it has seeded a standby. */
-    BackupWriter unrecorded() {
+    public BackupWriter unrecorded() {
         isRecorded = false;
         return this;
     }
@@ -99,7 +99,7 @@ public final class BackupWriter {
         }
     }
 
-    static String reason(Exception failure) {
+    public static String reason(Exception failure) {
         return failure instanceof InterruptedIOException
                 ? "it was stopped"
                 : Objects.requireNonNullElse(failure.getMessage(), failure.toString());

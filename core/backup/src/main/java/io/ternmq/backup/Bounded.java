@@ -9,10 +9,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Runs blocking work on a daemon thread. The thread is never interrupted, because that would close a log's files. */
-final class Bounded {
+public final class Bounded {
     private Bounded() {}
 
-    static Thread start(String name, Runnable work) {
+    public static Thread start(String name, Runnable work) {
         var thread = new Thread(work, name);
         thread.setDaemon(true);
         thread.start();
@@ -20,7 +20,7 @@ final class Bounded {
     }
 
     /** Waits for the result for a limited time. The work continues after a timeout. */
-    static <T> T call(long timeoutMs, Callable<T> work) throws IOException {
+    public static <T> T call(long timeoutMs, Callable<T> work) throws IOException {
         var task = new FutureTask<>(work);
         Thread unused = start("tern-standby-call", task);
         try {

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param committing by producer id, the committed transactions that may still be open in other shards
  * @param hasProducers whether it knows any transactional id
  */
-record CommitDecisions(long endPosition, Map<Long, TransactionalId.Open> committing, boolean hasProducers) {
+public record CommitDecisions(long endPosition, Map<Long, TransactionalId.Open> committing, boolean hasProducers) {
     static final CommitDecisions NONE = new CommitDecisions(0, Map.of(), false);
 
-    static CommitDecisions of(ShardLog metadata) {
+    public static CommitDecisions of(ShardLog metadata) {
         Map<Long, TransactionalId.Open> committing = new HashMap<>();
         var ids = metadata.table().all(TransactionalId.STORED).values();
         for (TransactionalId id : ids) {

@@ -34,7 +34,7 @@ import java.util.function.Predicate;
  *
  * What step 2 adds happened before shard 0's cut. So it includes no later commit, and no topic that shard 0 lacks.
  */
-final class ConsistentCut {
+public final class ConsistentCut {
     private final ShardImage image;
     private final long untilMs;
     private final PieceReader reader;
@@ -93,7 +93,7 @@ final class ConsistentCut {
     }
 
     /** Like {@link #requiredEnd(CommitDecisions)}, for a standby, which has the entries after the cut in its rounds. */
-    static Predicate<EntryView> afterCut(long cut, CommitDecisions decisions, LongConsumer requiredEnds) {
+    public static Predicate<EntryView> afterCut(long cut, CommitDecisions decisions, LongConsumer requiredEnds) {
         var none = new ShardImage(0, 0, Tail.NONE, List.of(), List.of(), ClockHistory.STEADY, cut);
         var scan = new ConsistentCut(none, Restore.EVERYTHING, piece -> new byte[0]);
         return entry -> {

@@ -4,100 +4,86 @@ import io.ternmq.admin.BackupAdmin.Site;
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.problem.ProblemKind;
-import io.ternmq.shard.SiteFence;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Consumer;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the rounds of a site, and obeys its fence, for as long as this node leads the metadata shard. Each has a
- * thread, so that a slow upload cannot delay the fence. Both retry without end. Thread-safe.
+ * Uploads the rounds of a site, obeys its fence and audits its destination, for as long as this node leads the metadata
+ * shard. Each duty has a thread, so that a slow request of one cannot delay the others. Thread-safe.
  */
 final class ContinuousBackup {
-    static final long ROUND_MS = 500;
-    static final long FENCE_POLL_MS = 1_000;
+    static final String REPLACED = "backup.destination: it belongs to the site that has replaced this one;"
+            + " 'tern backup DEST' writes to another";
+    static final long AUDIT_MS = 10_000;
+    /** A lag or a failure beyond this is a problem. It is longer than an election. */
+    static final long LAG_MS_MAX = 10_000;
 
-    /** A lag beyond this is a problem. It is longer than an election. */
-    private static final long LAG_MS_MAX = 10_000;
-    /** How often the standbys' reports are read, and the newest backup is looked for. */
-    private static final long CHECK_MS = 30_000;
+    /** Damage that returns within this time after a backup is repaired ever less often. */
+    private static final long RELAPSE_MS = TimeUnit.HOURS.toMillis(1);
 
+    private static final long POLL_MS = 20;
     private static final Logger LOG = LoggerFactory.getLogger(ContinuousBackup.class);
 
     private final SiteState state;
-    private final Supplier<BackupStore> stores;
+    private final BackupStore auditedStore;
     private final Supplier<ServerAdmin> owner;
     private final Runnable requestBackup;
+    private final RoundUpload upload;
+    private final FenceWatch fenceWatch;
     private final BackupPacer pacer;
-    private final EpochClock clock;
+    private final long startMs;
 
-    /** The store has everything that was acknowledged until this time of the shard. */
-    private volatile long storedMs;
+    private volatile RoundAudit.@Nullable Damage damage;
+    private @Nullable RoundAudit audit;
+    private long damagedMs;
+    private long repairPauseMs;
+    private long repairMs;
 
-    private volatile String failure = "the destination is slower than the sends, or does not respond";
-    private volatile String fenceFailure = "";
-
-    /** @param requestBackup starts an ordinary backup, unless one is running or has just failed */
+    /**
+     * @param requestBackup starts an ordinary backup, unless one is running or has just ended
+     * @param memberSinceMs see {@link WriterClaim}
+     */
     ContinuousBackup(
-            SiteState state, Supplier<BackupStore> stores, Supplier<ServerAdmin> owner, Runnable requestBackup) {
+            SiteState state,
+            Supplier<BackupStore> stores,
+            Supplier<ServerAdmin> owner,
+            Runnable requestBackup,
+            long memberSinceMs) {
         this.state = state;
-        this.stores = stores;
+        this.auditedStore = stores.get();
         this.owner = owner;
         this.requestBackup = requestBackup;
-        this.clock = state.shard().node().clock();
-        this.pacer = new BackupPacer(0, clock);
-        this.storedMs = nowMs();
+        this.upload = new RoundUpload(state, stores.get(), owner, requestBackup, memberSinceMs);
+        this.fenceWatch = new FenceWatch(state, stores.get(), owner);
+        this.pacer = new BackupPacer(0, state.shard().node().clock());
+        this.startMs = state.nowMs();
+    }
+
+    /** Returns the duties by name. Each call of one returns the pause before the next. */
+    Map<String, LongSupplier> duties() {
+        return new TreeMap<>(Map.of("rounds", upload::step, "fence", fenceWatch::step, "audit", this::audit));
     }
 
     void start() {
-        Thread unusedRounds =
-                Bounded.start("tern-backup-rounds", () -> repeat(new Rounds()::step, problem -> failure = problem));
-        Thread unusedFence = Bounded.start(
-                "tern-backup-fence", () -> repeat(new FenceWatch()::step, problem -> fenceFailure = problem));
+        duties().forEach((name, duty) -> Bounded.start("tern-backup-" + name, () -> repeat(duty)));
     }
 
-    void stop() {
-        pacer.stop();
-    }
-
-    private long nowMs() {
-        return state.shard().broker().timeMs();
-    }
-
-    long lagMs() {
-        return state.isFenced() ? 0 : Math.max(0, nowMs() - storedMs);
-    }
-
-    List<HealthProblem> problems() {
-        String reason = lagMs() > LAG_MS_MAX
-                ? "is behind: " + failure
-                : !fenceFailure.isEmpty() && !state.isFenced() ? "cannot look for a fence: " + fenceFailure : null;
-        return reason == null
-                ? List.of()
-                : List.of(ProblemKind.BACKUP_BEHIND.at("", "the continuous backup " + reason));
-    }
-
-    private interface Step {
-        /** Returns the pause before the next step. */
-        long run() throws IOException;
-    }
-
-    private void repeat(Step step, Consumer<String> failures) {
+    private void repeat(LongSupplier duty) {
         try {
             for (long pauseMs = 0; ; ) {
                 pacer.pause(pauseMs);
                 try {
-                    pauseMs = step.run();
-                } catch (IOException | RuntimeException | OutOfMemoryError e) {
-                    failures.accept(Objects.requireNonNullElse(e.getMessage(), e.toString()));
-                    pauseMs = ROUND_MS;
+                    pauseMs = duty.getAsLong();
+                } catch (OutOfMemoryError e) {
+                    pauseMs = SiteTiming.ROUND_MS; // the lag shows it if it lasts
                 }
             }
         } catch (IOException stopped) {
@@ -105,86 +91,131 @@ final class ContinuousBackup {
         }
     }
 
-    private final class Rounds {
-        private final BackupStore store = stores.get();
-        private @Nullable RoundWriter writer;
-        private String history = "";
-        private long checkedMs;
+    void stop() {
+        pacer.stop();
+    }
 
-        long step() throws IOException {
-            long beginMs = nowMs();
-            ServerAdmin source = owner.get();
-            if (writer == null) {
-                Site unused =
-                        source.backups().follow(store.location(), StandbyReports.lowestLevel(existing(), clock.time()));
-                history = Objects.requireNonNull(source.backups().status().history());
-                writer = new RoundWriter(store, history);
-                checkedMs = beginMs;
-            }
-            try {
-                if (!writer.write(source)) {
-                    return 0;
-                }
-            } catch (GapException gap) {
-                if (state.isFenced()) {
-                    return CHECK_MS; // the next site continues the rounds
-                }
-                if (gap.isDivergence()) {
-                    state.leaveHistory(history);
-                    writer = null;
-                    LOG.warn(
-                            "The backups begin a new history, because this log does not continue {}: {}",
-                            history,
-                            gap.getMessage());
-                }
-                requestBackup.run();
-                throw gap;
-            }
-            storedMs = beginMs;
-            if (beginMs - checkedMs >= CHECK_MS && !state.isFenced()) {
-                checkedMs = beginMs;
-                check(source);
-            }
-            return Math.max(0, ROUND_MS - (nowMs() - beginMs));
+    private long audit() {
+        RoundUpload.Status now = upload.status();
+        if (now.phase() != RoundUpload.Phase.WRITING) {
+            damage = now.phase() == RoundUpload.Phase.REPLACED ? null : damage;
+            return SiteTiming.HEARTBEAT_MS;
         }
-
-        /** Only a backup creates a missing directory. */
-        private BackupStore existing() throws IOException {
-            try {
-                List<String> unused = BackupManifest.ids(store);
-                return store;
-            } catch (NoSuchFileException missing) {
-                requestBackup.run();
-                throw missing;
+        try {
+            if (audit == null || !audit.history().equals(now.history())) {
+                audit = new RoundAudit(new StoredRounds(auditedStore, now.history()));
             }
+            onAudit(audit.check());
+            Site unused = owner.get()
+                    .backups()
+                    .follow(auditedStore.location(), StandbyReports.lowestLevel(auditedStore, state.clockMs()));
+        } catch (IOException | RuntimeException e) {
+            // The heartbeats report a destination that fails.
+            LOG.debug("Failed to audit the continuous backup, retrying: {}", e.toString());
         }
+        return damage == null ? AUDIT_MS : SiteTiming.HEARTBEAT_MS;
+    }
 
-        private void check(ServerAdmin source) throws IOException {
-            Site unused = source.backups().follow(store.location(), StandbyReports.lowestLevel(store, clock.time()));
-            if (BackupManifest.ids(store).isEmpty()) {
-                requestBackup.run();
-            }
+    private void onAudit(RoundAudit.@Nullable Damage found) {
+        RoundAudit.Damage before = damage;
+        damage = found;
+        long nowMs = state.nowMs();
+        if (found != null && (before == null || !before.backupId().equals(found.backupId()))) {
+            // Each backup counts towards backup.keep, so a store that keeps losing files must not push out the old
+            // ones.
+            repairPauseMs = nowMs - damagedMs > RELAPSE_MS ? 0 : Math.min(RELAPSE_MS, 2 * repairPauseMs + 1_000);
+            damagedMs = nowMs;
+            repairMs = nowMs + repairPauseMs;
+            LOG.warn("The continuous backup cannot be restored, and needs another backup: {}", found.reason());
+        }
+        if (found != null && nowMs >= repairMs) {
+            requestBackup.run();
         }
     }
 
-    private final class FenceWatch {
-        private final BackupStore store = stores.get();
-        private boolean isComplete;
-
-        long step() throws IOException {
-            Site site = state.site();
-            if (site == null || isComplete) {
-                return FENCE_POLL_MS;
-            }
-            String successor = state.shard().broker().catalog().table().get(SiteFence.KEY);
-            Fence fence = successor == null ? Fence.read(store, site.id()) : new Fence(site.id(), "", successor, "");
-            fenceFailure = "";
-            if (fence != null) {
-                String unused = fence.apply(owner.get());
-                isComplete = true;
-                LOG.warn("A standby has replaced this site, which accepts no more sends. Restart it with --standby");
-            }
-            return FENCE_POLL_MS;
+    /**
+     * Returns whether the server may add an ordinary backup to its destination; false while that is open.
+     *
+     * @throws IOException with the reason why it may not
+     */
+    boolean mayBackUp() throws IOException {
+        RoundUpload.Status now = upload.status();
+        if (now.phase() == RoundUpload.Phase.REPLACED) {
+            throw new IOException(REPLACED);
+        } else if (now.phase() == RoundUpload.Phase.CLAIMING && isFailing(now)) {
+            throw new IOException(reason(now));
         }
+        return now.phase() != RoundUpload.Phase.CLAIMING;
+    }
+
+    boolean isReplaced() {
+        return upload.status().phase() == RoundUpload.Phase.REPLACED;
+    }
+
+    private boolean isFailing(RoundUpload.Status now) {
+        return state.nowMs() - now.succeededMs() > LAG_MS_MAX;
+    }
+
+    /** Waits until the rounds have everything that is acknowledged now, and logs it if they do not. */
+    void flush(long timeoutMs) {
+        long wantedMs = state.nowMs();
+        try {
+            for (long leftMs = timeoutMs; leftMs > 0 && isWorthWaiting(wantedMs); leftMs -= POLL_MS) {
+                pacer.pause(POLL_MS);
+            }
+        } catch (IOException interrupted) {
+            // The warning below covers it.
+        }
+        RoundUpload.Status now = upload.status();
+        if (now.phase() != RoundUpload.Phase.REPLACED && (now.storedMs() <= wantedMs || damage != null)) {
+            LOG.warn("Stopping, although the continuous backup lacks the last {} ms: {}", lagMs(), reason(now));
+        }
+    }
+
+    private boolean isWorthWaiting(long wantedMs) {
+        RoundUpload.Status now = upload.status();
+        return now.phase() != RoundUpload.Phase.REPLACED && now.storedMs() <= wantedMs && !isFailing(now);
+    }
+
+    /** Returns the age of the oldest change that a restore would lack, or more. */
+    long lagMs() {
+        RoundUpload.Status now = upload.status();
+        RoundAudit.Damage found = damage;
+        long nowMs = state.nowMs();
+        long storedMs = now.storedMs();
+        if (now.phase() == RoundUpload.Phase.REPLACED) {
+            return 0;
+        } else if (found != null && found.intactMs() > 0) {
+            storedMs = Math.min(storedMs, found.intactMs());
+        } else if (found != null) {
+            storedMs = 0;
+        } else if (storedMs == 0 && now.failure().isEmpty() && nowMs - startMs < SiteTiming.HEARTBEAT_MS) {
+            storedMs = startMs; // the store has not responded yet, and every restart would show as a peak
+        }
+        return Math.max(0, nowMs - (storedMs > 0 ? storedMs : state.lastOwnBackupMs(startMs)));
+    }
+
+    private String reason(RoundUpload.Status now) {
+        RoundAudit.Damage found = damage;
+        if (!now.failure().isEmpty()) {
+            return now.failure();
+        } else if (found != null) {
+            return found.reason() + ", so the server takes another backup";
+        }
+        return now.phase() == RoundUpload.Phase.CLAIMING && !isFailing(now)
+                ? "after its start, the server makes sure that no other one writes to its destination"
+                : "the destination is slower than the sends, or does not respond";
+    }
+
+    List<HealthProblem> problems() {
+        RoundUpload.Status now = upload.status();
+        String fenceProblem = fenceWatch.problem(LAG_MS_MAX);
+        String text = null;
+        if (now.phase() != RoundUpload.Phase.REPLACED && (damage != null || isFailing(now) || lagMs() > LAG_MS_MAX)) {
+            text = "is behind: " + reason(now);
+        } else if (fenceProblem != null) {
+            text = "cannot look for a fence: " + fenceProblem;
+        }
+        return text == null ? List.of() : List.of(ProblemKind.BACKUP_BEHIND.at("", "the continuous backup " + text));
     }
 }

@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
  * @param successor the id of the site that the standby becomes
  * @param successorHistory the history that begins if the standby lacks some of the site's log
  */
-record Fence(String site, String history, String successor, String successorHistory) {
+public record Fence(String site, String history, String successor, String successorHistory) {
     private static final String PREFIX = "fence-";
     private static final int BYTES_MAX = 1_024;
     private static final String HISTORY = "([0-9a-f]{16}-\\d{1,9}(?:-[0-9a-f]{1,8})?)";
     private static final Pattern WORDS = Pattern.compile("(\\w+) " + HISTORY + " ([0-9a-f]{32}) " + HISTORY);
 
-    String text() {
+    public String text() {
         return String.join(" ", site, history, successor, successorHistory);
     }
 
-    static Fence parse(String text) throws IOException {
+    public static Fence parse(String text) throws IOException {
         Matcher words = WORDS.matcher(text);
         if (!words.matches()) {
             throw new CorruptFileException("a fence is corrupt");
@@ -38,7 +38,7 @@ record Fence(String site, String history, String successor, String successorHist
     }
 
     /** Returns null if no standby has replaced the site. */
-    static @Nullable Fence read(BackupStore store, String site) throws IOException {
+    public static @Nullable Fence read(BackupStore store, String site) throws IOException {
         try {
             return parse(new String(store.get(PREFIX + site, BYTES_MAX), StandardCharsets.ISO_8859_1));
         } catch (NoSuchFileException none) {
@@ -46,7 +46,7 @@ record Fence(String site, String history, String successor, String successorHist
         }
     }
 
-    static List<Fence> all(BackupStore store) throws IOException {
+    public static List<Fence> all(BackupStore store) throws IOException {
         List<Fence> all = new ArrayList<>();
         for (String name : store.list(PREFIX).keySet()) {
             Fence fence =
@@ -58,24 +58,24 @@ record Fence(String site, String history, String successor, String successorHist
         return all;
     }
 
-    /** Stores the claim unless there is an earlier one, and returns the successor that has won. */
-    String write(BackupStore store) throws IOException {
+    /** Stores the claim unless there is an earlier one, and returns the one that has won. */
+    public Fence write(BackupStore store) throws IOException {
         // An empty mount point or a mistyped prefix would accept a fence that the site never sees.
         if (BackupManifest.ids(store).isEmpty()) {
             throw new IOException(store.location() + ": no backup (expected: the first site's backup.destination)");
         }
         if (store.create(PREFIX + site, text().getBytes(StandardCharsets.ISO_8859_1))) {
-            return successor;
+            return this;
         }
         Fence first = read(store, site);
         if (first == null) {
             throw new IOException(store.location() + ": the file " + PREFIX + site + " exists, but cannot be read");
         }
-        return first.successor;
+        return first;
     }
 
     /** Fences every shard of the site, and returns the successor that has won. The metadata shard decides that. */
-    String apply(ServerAdmin source) {
+    public String apply(ServerAdmin source) {
         String winner = successor;
         RuntimeException failure = null;
         for (String shard : source.shards()) {

@@ -3,12 +3,12 @@ package io.ternmq.backup;
 import java.io.IOException;
 
 /** The next entries are gone, or belong to another log. Only a new backup can continue the copy. */
-final class GapException extends IOException {
+public final class GapException extends IOException {
     private static final long serialVersionUID = 1;
 
     private final boolean isDivergence;
 
-    GapException(String message) {
+    public GapException(String message) {
         this(message, false);
     }
 
@@ -18,11 +18,11 @@ final class GapException extends IOException {
     }
 
     /** The copy may have entries that its source lacks, as after a rollback of the source's disk. */
-    static GapException divergence(String message) {
+    public static GapException divergence(String message) {
         return new GapException(message, true);
     }
 
-    boolean isDivergence() {
+    public boolean isDivergence() {
         return isDivergence;
     }
 }

@@ -68,8 +68,8 @@ public final class Restore {
     /** A cut that is later than the restore point by more than this causes a warning. */
     private static final long LATE_MS_MAX = 500;
 
-    static final String SHARD = "shard-0";
-    static final String SHARDS = "shards";
+    public static final String SHARD = "shard-0";
+    public static final String SHARDS = "shards";
     private static final String KEY = "access.key";
 
     /** A data directory that contains only this entry counts as empty, because a freshly formatted volume has it. */
@@ -147,7 +147,8 @@ public final class Restore {
         RoundsAsBackup withRounds = RoundsAsBackup.of(store, request.history());
         var restore = new Restore(withRounds, RestorePoint.select(withRounds, request));
         if (request.untilMs() == EVERYTHING) {
-            restore.lostRounds = withRounds.problem(restore.manifest.history());
+            RoundsAsBackup.Gap gap = withRounds.gap(restore.manifest.history().name());
+            restore.lostRounds = gap == null ? null : gap.reason();
         }
         return restore;
     }
@@ -173,11 +174,12 @@ public final class Restore {
         return manifest.summary(store, false);
     }
 
-    /** Returns the number of shards at the restore point. It is final once {@link #into} has returned. */
-    String keyFingerprint() {
+    /** Identifies the key that the backup's secrets need; empty if it has none. */
+    public String keyFingerprint() {
         return manifest.keyFingerprint();
     }
 
+    /** Returns the number of shards at the restore point. It is final once {@link #into} has returned. */
     public int shardCount() {
         return shardCount;
     }
@@ -344,12 +346,12 @@ public final class Restore {
     }
 
     /** Opens a log that {@link #seed} has written. */
-    interface LogOpener {
+    public interface LogOpener {
         ShardLog open(Path directory, long logId) throws IOException;
     }
 
     /** Writes the logs of the whole backup for a standby. Unlike {@link #into}, it adds no record to them. */
-    void seed(Path data, LogOpener opener, LongConsumer progress) throws IOException {
+    public void seed(Path data, LogOpener opener, LongConsumer progress) throws IOException {
         for (int number = 0; number < manifest.shards().size(); number++) {
             ShardImage shard = manifest.shards().get(number);
             var cut = new ConsistentCut(shard, EVERYTHING, piece -> readLog(piece, shard.logId()));
@@ -367,7 +369,7 @@ public final class Restore {
         }
     }
 
-    static Path logDirectory(Path data, int number) {
+    public static Path logDirectory(Path data, int number) {
         return shardDirectory(data, number).resolve(SHARD);
     }
 
@@ -548,7 +550,7 @@ public final class Restore {
         }
     }
 
-    static int namedShardCount(Catalog metadata) {
+    public static int namedShardCount(Catalog metadata) {
         AddedShard added = metadata.table().get(Catalog.ADDED_SHARD);
         return Math.max(metadata.shardCount(), added == null ? 0 : added.number() + 1);
     }

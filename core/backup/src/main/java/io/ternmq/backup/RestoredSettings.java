@@ -8,21 +8,21 @@ import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.state.RetentionHold;
 
 /** Writes the state that makes a restored log safe to start, under the conditions of {@link OfflineSettings#put}. */
-final class RestoredSettings {
+public final class RestoredSettings {
     private final CommitLog log;
     private final ShardLog opened;
 
-    RestoredSettings(ShardLog opened) {
+    public RestoredSettings(ShardLog opened) {
         this.log = opened.log();
         this.opened = opened;
     }
 
-    void beginHistory(BackupHistory history) {
+    public void beginHistory(BackupHistory history) {
         OfflineSettings.put(opened, BackupHistory.RESTORE_ID, history.restoreId());
     }
 
     /** Forgets the original's identity, fence, standbys and backups in progress. */
-    void leaveSite() {
+    public void leaveSite() {
         OfflineSettings.deleteAll(opened, StateKind.SITE);
         OfflineSettings.deleteAll(opened, StateKind.SITE_FENCE);
         OfflineSettings.deleteAll(opened, StateKind.STANDBY_LEVEL);

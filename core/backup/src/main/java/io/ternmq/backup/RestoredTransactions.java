@@ -27,7 +27,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /** Ends the Kafka transactions in a restored log, so that its readers need no coordinator. */
-final class RestoredTransactions {
+public final class RestoredTransactions {
     private static final long NO_PRODUCER = -1;
 
     /** Flink's ids end with the numbers of the subtask and the checkpoint, and have one transaction each. */
@@ -45,7 +45,7 @@ final class RestoredTransactions {
     }
 
     /** Commits what is decided and aborts the rest, under the conditions of {@link OfflineSettings#put}. */
-    static void end(ShardLog opened, CommitDecisions decisions) {
+    public static void end(ShardLog opened, CommitDecisions decisions) {
         Map<TransactionEnded, OpenTransaction> outcomes = new LinkedHashMap<>();
         for (OpenTransaction open : opened.openTransactions()) {
             long producerId = open.transaction().producerId();

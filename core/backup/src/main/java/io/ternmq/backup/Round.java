@@ -1,6 +1,7 @@
 package io.ternmq.backup;
 
 import io.ternmq.log.DataFormat;
+import io.ternmq.log.entry.EntryLayout;
 import io.ternmq.shard.ClockHistory;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -21,10 +22,10 @@ import java.util.stream.IntStream;
  * </pre>
  *
  * @param isComplete whether the rounds up to this one reach each part's cut. A backlog takes several rounds, of which
- *     only the last is complete.
+ *     only the last is complete. A complete round without entries is a heartbeat.
  * @param parts by shard number
  */
-record Round(boolean isComplete, int dataFormat, String keyFingerprint, List<Part> parts) {
+public record Round(boolean isComplete, int dataFormat, String keyFingerprint, List<Part> parts) {
     /** The target size. Only a larger entry exceeds it. */
     static final int BYTES = 4 * 1024 * 1024;
 
@@ -45,32 +46,78 @@ record Round(boolean isComplete, int dataFormat, String keyFingerprint, List<Par
      * @param checksum that of the entry before {@link #end}, or -1 if it is unknown
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Part(long logId, long begin, long cut, long timeMs, long checksum, String clock, byte[] entries) {
-        long end() {
+    public record Part(long logId, long begin, long cut, long timeMs, long checksum, String clock, byte[] entries) {
+        public long end() {
             return begin + entries.length;
         }
     }
 
     /** Where a shard's next round begins. */
-    record Cursor(long logId, long position, long checksum) {}
+    public record Cursor(long logId, long position, long checksum) {}
 
-    List<Cursor> ends() {
+    public List<Cursor> ends() {
         return parts.stream()
                 .map(part -> new Cursor(part.logId, part.end(), part.checksum))
                 .toList();
     }
 
     /** Returns whether a reader can apply all entries up to here without a later round. */
-    boolean isSettled() {
+    public boolean isSettled() {
         return isComplete && parts.stream().allMatch(part -> part.cut >= part.end());
     }
 
-    boolean isEmpty() {
+    /** Returns the log time until which a complete round and those before it have everything. */
+    public long timeMs() {
+        return parts.get(0).timeMs;
+    }
+
+    /** Returns the log time of the oldest entry; {@link Long#MAX_VALUE} without one. */
+    long firstEntryMs() {
+        return parts.stream()
+                .filter(part -> part.entries.length >= EntryLayout.HEADER_BYTES)
+                .mapToLong(part -> ByteBuffer.wrap(part.entries).getLong(EntryLayout.TIME))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Returns the round by which a {@link WriterClaim} continues this one. It adds and completes nothing. */
+    Round claim() {
+        List<Part> empty = parts.stream()
+                .map(part ->
+                        new Part(part.logId, part.end(), part.cut, part.timeMs, part.checksum, SAME_CLOCK, new byte[0]))
+                .toList();
+        return new Round(false, dataFormat, keyFingerprint, empty);
+    }
+
+    public boolean isClaim() {
+        return !isComplete && isEmpty();
+    }
+
+    /** Returns whether this round ends later than the logs, in any shard. */
+    public boolean hasMoreThan(List<Cursor> ends) {
+        return !endsAfter(ends).equals(ends);
+    }
+
+    /** Returns where logs with these ends end once they have this round. */
+    public List<Cursor> endsAfter(List<Cursor> ends) {
+        List<Cursor> own = ends();
+        List<Cursor> after = new ArrayList<>(ends);
+        for (int shard = 0; shard < own.size(); shard++) {
+            if (shard == after.size()) {
+                after.add(own.get(shard));
+            } else if (own.get(shard).position > after.get(shard).position) {
+                after.set(shard, own.get(shard));
+            }
+        }
+        return List.copyOf(after);
+    }
+
+    public boolean isEmpty() {
         return parts.stream().allMatch(part -> part.entries.length == 0);
     }
 
     /** Returns whether logs with these ends lack nothing before this round. A shard that they lack is empty. */
-    boolean continues(List<Cursor> ends) {
+    public boolean continues(List<Cursor> ends) {
         return IntStream.range(0, parts.size()).allMatch(shard -> continues(shard, ends));
     }
 
@@ -81,7 +128,7 @@ record Round(boolean isComplete, int dataFormat, String keyFingerprint, List<Par
                 : part.begin == 0;
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         int length = HEADER_BYTES + utf8(keyFingerprint).length;
         for (Part part : parts) {
             length += PART_HEADER_BYTES + utf8(part.clock).length + part.entries.length;
@@ -112,7 +159,7 @@ record Round(boolean isComplete, int dataFormat, String keyFingerprint, List<Par
      * @throws CorruptFileException if the bytes are no round
      * @throws IOException if a newer version has written it
      */
-    static Round decode(String name, byte[] bytes) throws IOException {
+    public static Round decode(String name, byte[] bytes) throws IOException {
         int length = bytes.length - Integer.BYTES;
         if (length < 0 || ByteBuffer.wrap(bytes).getInt(length) != BackupPiece.checksum(bytes, length)) {
             throw new CorruptFileException(name + " is corrupt");

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Reads rounds from a running site. It first takes the ends of all shards, in the order of
  * {@link BackupWriter}, and then reads up to them. After a failure, use a new instance. Not thread-safe.
  */
-final class RoundReader {
+public final class RoundReader {
     private final String history;
     private final List<String> clocks = new ArrayList<>();
     private @Nullable Moment moment;
@@ -25,12 +25,12 @@ final class RoundReader {
     private record Moment(List<BackupAdmin> shards, List<ShardEnd> cuts, List<Long> ends) {}
 
     /** @param history its name */
-    RoundReader(String history) {
+    public RoundReader(String history) {
         this.history = history;
     }
 
     /** Returns the next round, which is empty if the site is idle. */
-    Round next(ServerAdmin source, List<Round.Cursor> from) throws IOException {
+    public Round next(ServerAdmin source, List<Round.Cursor> from) throws IOException {
         Moment wanted = moment == null ? takeMoment(source) : moment;
         if (from.size() > wanted.shards.size()) {
             throw new GapException("the site has " + wanted.shards.size() + " shards (expected: " + from.size() + ")");

@@ -2,12 +2,18 @@ package io.ternmq.backup;
 
 import io.ternmq.admin.ServerAdmin;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Adds a site's new entries to a store. Holds no state that the store lacks. Not thread-safe. */
+/** Adds a site's new entries to a store, and heartbeats while there are none. Not thread-safe. */
 final class RoundWriter {
     private final StoredRounds rounds;
+    private final WriterClaim claim;
+    private final LongSupplier clock;
+    private final BooleanSupplier isFenced;
 
     private RoundReader reader;
     /** Null until the store's last round is known. */
@@ -15,82 +21,146 @@ final class RoundWriter {
 
     private long nextNumber;
     private boolean isSettled;
-    private boolean isStoreChecked;
+    private boolean isOwner;
+    private long heartbeatMs;
+    private long storedMs;
 
-    RoundWriter(BackupStore store, String history) {
-        this.rounds = new StoredRounds(store, history);
-        this.reader = new RoundReader(history);
+    enum Result {
+        /** The store has everything that was acknowledged before the call. */
+        CURRENT,
+        /** Call again at once. */
+        BACKLOG,
+        /** The entries must wait for the {@link WriterClaim}. */
+        CLAIMING
+    }
+
+    /** The store has no backup of the history, and no round. */
+    static final class NoBackupException extends IOException {
+        private static final long serialVersionUID = 1;
+    }
+
+    /** @param clock the log time of the metadata shard */
+    RoundWriter(StoredRounds rounds, LongSupplier clock, BooleanSupplier isFenced, long memberSinceMs) {
+        this.rounds = rounds;
+        this.claim = new WriterClaim(rounds, clock, memberSinceMs);
+        this.clock = clock;
+        this.isFenced = isFenced;
+        this.reader = new RoundReader(rounds.history());
+    }
+
+    /** Returns whether no other server writes the history, as far as the last call has seen. */
+    boolean isOwner() {
+        return isOwner;
+    }
+
+    /** Returns the log time until which the rounds have everything; 0 while that is unknown. */
+    long storedMs() {
+        return storedMs;
     }
 
     /**
-     * Writes a round, unless the site is idle. May be called again after a failure.
+     * Writes a round, if one is due. May be called again after a failure.
      *
-     * @return whether the store has everything that was acknowledged before the call
-     * @throws GapException if the rounds can continue only after another backup
+     * @throws GapException if the rounds can continue only after another backup, or only in another history
      */
-    boolean write(ServerAdmin source) throws IOException {
+    Result write(ServerAdmin source) throws IOException {
+        long beginMs = clock.getAsLong();
         try {
-            Round round = ends == null ? resume(source) : reader.next(source, ends);
-            if (!round.isEmpty() || !isSettled) {
-                return store(round);
+            Round round = ends == null ? resume(source, beginMs) : reader.next(source, ends);
+            Result result = round == null ? Result.CLAIMING : write(round, beginMs);
+            if (result == Result.CURRENT) {
+                storedMs = round == null || round.isEmpty() ? beginMs : round.timeMs();
             }
-            ends = round.ends();
-            return true;
+            return result;
         } catch (IOException | RuntimeException e) {
-            reader = new RoundReader(rounds.history());
-            if (e instanceof IOException) {
-                ends = null;
-            }
+            forgetPosition();
             throw e;
         }
     }
 
-    /** Continues the last round, or else the newest backup. */
-    private Round resume(ServerAdmin source) throws IOException {
-        List<Long> numbers = rounds.numbers();
-        nextNumber = numbers.isEmpty() ? nextNumber : numbers.get(numbers.size() - 1) + 1;
-        Round last = numbers.isEmpty() ? null : rounds.readIntact(nextNumber - 1);
-        isSettled = last != null && last.isSettled();
-        if (last != null) {
-            try {
-                return reader.next(source, last.ends());
-            } catch (GapException gap) {
-                // With an older backup, a replaced or rolled-back site would write its past into these rounds.
-                BackupManifest backup = BackupManifest.newest(rounds.store(), rounds.history());
-                if (backup == null
-                        || backup.shards().get(0).timeMs()
-                                <= last.parts().get(0).timeMs()) {
-                    throw gap;
-                }
-                reader = new RoundReader(rounds.history());
-                isSettled = false;
-            }
-        }
-        BackupManifest backup = BackupManifest.newest(rounds.store(), rounds.history());
-        if (backup == null) {
-            throw new GapException("the first backup is not complete yet");
-        }
-        return reader.next(source, backup.cuts());
+    private void forgetPosition() {
+        ends = null;
+        reader = new RoundReader(rounds.history());
     }
 
-    private boolean store(Round round) throws IOException {
+    private Result write(Round round, long nowMs) throws IOException {
+        boolean isIdle = round.isEmpty() && isSettled;
+        if (isIdle && nowMs - heartbeatMs < SiteTiming.HEARTBEAT_MS - SiteTiming.ROUND_MS / 2) {
+            ends = round.ends();
+            return Result.CURRENT;
+        }
+        heartbeatMs = nowMs;
+        // A fenced site leaves the next number to its successor, and only looks whether the store has changed.
+        boolean isDone = isIdle && isFenced.getAsBoolean();
+        // The previous round is missing if the store has lost it, or if another one is mounted in its place.
+        boolean isInPlace = ends == null || rounds.store().exists(rounds.name(nextNumber - 1));
         String name = rounds.name(nextNumber);
-        byte[] bytes = round.encode();
-        if (!rounds.store().create(name, bytes)) {
-            ends = null; // an earlier leader, or an earlier attempt, has written it
-            reader = new RoundReader(rounds.history());
-            return false;
+        if (!isInPlace
+                || (isDone ? rounds.store().exists(name) : !rounds.store().create(name, round.encode()))) {
+            forgetPosition();
+            return Result.BACKLOG;
         }
-        if (!isStoreChecked && rounds.store().create(name, bytes)) {
-            rounds.store().delete(List.of(name));
-            throw new IOException(rounds.store().location() + " replaces an object despite If-None-Match (expected:"
-                    + " a bucket with conditional writes)");
-        }
-        isStoreChecked = true;
-        reader.onStored(round);
-        nextNumber++;
         ends = round.ends();
-        isSettled = round.isSettled();
-        return round.isComplete();
+        if (!isDone) {
+            claim.onStored();
+            reader.onStored(round);
+            nextNumber++;
+            isSettled = round.isSettled();
+        }
+        return round.isComplete() ? Result.CURRENT : Result.BACKLOG;
+    }
+
+    /** Returns what continues the last round, or else the newest backup; null until the claim is won. */
+    private @Nullable Round resume(ServerAdmin source, long beginMs) throws IOException {
+        long lastNumber;
+        try {
+            lastNumber = rounds.last(nextNumber - 1);
+        } catch (NoSuchFileException noDirectory) {
+            throw new NoBackupException();
+        }
+        nextNumber = lastNumber + 1;
+        StoredRounds.Numbered last = rounds.lastIntact(lastNumber);
+        // A round after a claim would tell the successor of a fenced site that it is a copy.
+        isSettled = last != null
+                && last.number() == lastNumber
+                && (last.round().isSettled() || (last.round().isClaim() && isFenced.getAsBoolean()));
+        if (last == null) {
+            BackupManifest backup = BackupManifest.newest(rounds.store(), rounds.history());
+            if (backup == null) {
+                throw new NoBackupException();
+            }
+            isOwner = true;
+            storedMs = backup.shards().get(0).timeMs();
+            return reader.next(source, backup.cuts());
+        }
+        try {
+            Round round = reader.next(source, last.round().ends());
+            storedMs = round.isEmpty() ? beginMs : round.firstEntryMs();
+            boolean isDone = round.isEmpty() && isSettled && isFenced.getAsBoolean();
+            return isDone || awaitClaim(last.round(), lastNumber, beginMs) ? round : null;
+        } catch (GapException gap) {
+            storedMs = last.round().timeMs();
+            if (gap.isDivergence()) {
+                isOwner = false;
+                throw gap;
+            }
+            return awaitClaim(last.round(), lastNumber, beginMs) ? afterGap(source, last.round(), gap) : null;
+        }
+    }
+
+    private boolean awaitClaim(Round last, long lastNumber, long listedMs) throws IOException {
+        isOwner = claim.advance(last, lastNumber, listedMs);
+        reader = isOwner ? reader : new RoundReader(rounds.history());
+        return isOwner;
+    }
+
+    private Round afterGap(ServerAdmin source, Round last, GapException gap) throws IOException {
+        BackupManifest backup = BackupManifest.newest(rounds.store(), rounds.history());
+        if (backup == null || backup.shards().get(0).timeMs() <= last.timeMs()) {
+            throw gap;
+        }
+        reader = new RoundReader(rounds.history());
+        isSettled = false;
+        return reader.next(source, backup.cuts());
     }
 }

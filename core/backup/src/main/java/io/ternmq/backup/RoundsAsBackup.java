@@ -1,6 +1,5 @@
 package io.ternmq.backup;
 
-import io.ternmq.admin.BackupAdmin;
 import io.ternmq.backup.BackupManifest.ShardImage;
 import io.ternmq.backup.BackupManifest.StoredBase;
 import io.ternmq.backup.BackupManifest.Tail;
@@ -33,7 +32,9 @@ final class RoundsAsBackup implements BackupStore {
     private final BackupStore store;
     private final Map<String, byte[]> manifests = new HashMap<>();
     private final Map<String, Slice> slices = new HashMap<>();
-    private final Map<String, String> problems = new HashMap<>();
+    private final Map<String, Gap> gaps = new HashMap<>();
+
+    record Gap(long number, String reason) {}
 
     private record Slice(StoredRounds rounds, long number, int shard, int offset, int bytes) {}
 
@@ -44,7 +45,7 @@ final class RoundsAsBackup implements BackupStore {
     /** @param history its name; null for all */
     static RoundsAsBackup of(BackupStore store, @Nullable String history) throws IOException {
         var view = new RoundsAsBackup(store);
-        if (!store.list(StoredRounds.PREFIX).isEmpty()) {
+        if (!store.namesAfter(StoredRounds.PREFIX, "", 1).isEmpty()) {
             for (BackupManifest backup : BackupManifest.newestByHistory(store).values()) {
                 if (history == null || history.equals(backup.history().name())) {
                     view.extend(backup);
@@ -56,43 +57,33 @@ final class RoundsAsBackup implements BackupStore {
 
     /** Returns why some of a history's later rounds cannot be restored, or null. */
     @Nullable
-    String problem(BackupHistory history) {
-        return problems.get(history.name());
+    Gap gap(String history) {
+        return gaps.get(history);
     }
 
     private void extend(BackupManifest backup) throws IOException {
         var rounds = new StoredRounds(store, backup.history().name());
-        List<Long> numbers = rounds.numbers();
         List<List<BackupPiece>> logs = new ArrayList<>();
         backup.shards().forEach(shard -> logs.add(new ArrayList<>(shard.log())));
-        List<Round.Cursor> ends = new ArrayList<>(backup.cuts());
+        List<Round.Cursor> ends = backup.cuts();
         List<ShardImage> images = new ArrayList<>(backup.shards());
         String keyFingerprint = backup.keyFingerprint();
         List<ShardImage> complete = null;
-        for (long number : numbers.subList(Math.max(0, rounds.lastContinuing(numbers, ends)), numbers.size())) {
-            Round round = rounds.readIntact(number);
-            if (round == null || !round.continues(ends)) {
-                problems.put(
-                        rounds.history(),
-                        rounds.name(number) + (round == null ? " is corrupt" : " follows a missing round"));
-                break;
-            }
+        StoredRounds.Numbered first = rounds.lastContinuing(ends);
+        long number = first == null ? 0 : first.number();
+        for (StoredRounds.Numbered next; (next = next(rounds, number, ends)) != null; ) {
+            Round round = next.round();
             for (int shard = 0; shard < round.parts().size(); shard++) {
                 Round.Part part = round.parts().get(shard);
                 if (shard == images.size()) {
                     logs.add(new ArrayList<>());
                     images.add(emptyImage(part));
-                    ends.add(new Round.Cursor(part.logId(), 0, BackupAdmin.NO_ENTRY));
                 }
-                addPieces(rounds, number, shard, part, logs.get(shard));
-                ends.set(
-                        shard,
-                        new Round.Cursor(
-                                part.logId(),
-                                Math.max(part.end(), ends.get(shard).position()),
-                                part.checksum()));
+                addPieces(rounds, next.number(), shard, part, logs.get(shard));
                 images.set(shard, advanced(images.get(shard), shard, part, logs.get(shard)));
             }
+            ends = round.endsAfter(ends);
+            number = next.number() + 1;
             if (round.isComplete() && isAfter(round, backup)) {
                 complete = List.copyOf(images);
                 keyFingerprint = round.keyFingerprint();
@@ -102,6 +93,16 @@ final class RoundsAsBackup implements BackupStore {
             String id = BackupManifest.newId(
                     BackupManifest.timeMs(complete), BackupManifest.ids(this).get(0));
             new BackupManifest(id, backup.series(), backup.restoreId(), keyFingerprint, 0, complete).write(this);
+        }
+    }
+
+    private StoredRounds.@Nullable Numbered next(StoredRounds rounds, long number, List<Round.Cursor> ends)
+            throws IOException {
+        try {
+            return rounds.next(number, ends);
+        } catch (GapException found) {
+            gaps.put(rounds.history(), new Gap(number, String.valueOf(found.getMessage())));
+            return null;
         }
     }
 

@@ -7,7 +7,6 @@ import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.common.MetricFamilies;
 import io.ternmq.admin.problem.ServiceRules;
-import io.ternmq.backup.legacy.BackupSummaryText;
 import io.ternmq.broker.admin.LoggedSettings;
 import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.log.LogPin;
@@ -15,9 +14,7 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.admin.local.ShardBackupAdmin;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
-import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
-import io.ternmq.protocol.state.StateType;
 import io.ternmq.shard.BackupPositions;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -40,16 +37,6 @@ import org.slf4j.LoggerFactory;
  * a short-lived thread. Thread-safe.
  */
 public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
-    private static final StateKey<BackupSummary> LAST = StateType.of(
-                    StateKind.LAST_BACKUP, BackupSummary.class, new BackupSummaryText())
-            .key();
-
-    /**
-     * The key for the time of the last backup to the configured destination. Other backups do not affect the schedule.
-     */
-    private static final StateKey<Long> LAST_OWN =
-            StateType.of(StateKind.LAST_OWN_BACKUP, Long.class).key();
-
     /** The limit on concurrent listings, so that an unresponsive destination cannot occupy every admin thread. */
     private static final int LISTINGS_MAX = 2;
 
@@ -61,6 +48,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
     /** The least time between two backups that the continuous backup requests. */
     private static final long REQUEST_PAUSE_MS = 5_000;
 
+    private static final long CLAIM_POLL_MS = 50;
     private static final long STOP_MS_MAX = 2_000;
     private static final int TEXT_CHARS_MAX = 1_024;
     private static final Logger LOG = LoggerFactory.getLogger(ShardBackups.class);
@@ -94,28 +82,38 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
         this.attempts = new BackupAttempts(table().get(BackupAttempts.KEY), value -> put(BackupAttempts.KEY, value));
     }
 
-    /** Starts the schedule, if there is one. Call once, for the metadata shard. */
-    public void schedule() {
+    /**
+     * Starts the schedule, if there is one. Call once, for the metadata shard.
+     *
+     * @param nodeStartMs when this node started, by its clock
+     */
+    public void schedule(long nodeStartMs) {
         if (settings.isContinuous()) {
-            startContinuous();
+            boolean isInCluster = shard.node().router().metadata().isReplicated();
+            startContinuous(isInCluster ? nodeStartMs + shard.broker().timeAheadMs() : Long.MAX_VALUE);
         }
         if (settings.intervalMs() > 0) {
             shard.adminExecutor().schedulePeriodic(checkMs(settings.intervalMs()), unused -> startIfDue());
         }
     }
 
-    private synchronized void startContinuous() {
+    private synchronized void startContinuous(long memberSinceMs) {
         if (!isClosed) {
-            var started = new ContinuousBackup(site, this::store, owner, this::startForRounds);
+            var started = new ContinuousBackup(site, this::store, owner, this::startForRounds, memberSinceMs);
             continuous = started;
             started.start();
         }
     }
 
     private synchronized void startForRounds() {
-        if (shard.broker().timeMs() >= nextRequestMs && !site.isFenced()) {
-            BackupStatus unused = start();
+        if (shard.broker().timeMs() >= nextRequestMs) {
+            startThread();
         }
+    }
+
+    /** Waits until the continuous backup, if there is one, has everything that is acknowledged now. */
+    public void flush(long timeoutMs) {
+        Optional.ofNullable(continuous).ifPresent(rounds -> rounds.flush(timeoutMs));
     }
 
     /** Returns how often to check whether a backup is due. The checks split the backup interval evenly. */
@@ -132,8 +130,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
     }
 
     private synchronized void startIfDue() {
-        Long lastMs = table().get(LAST_OWN);
-        long dueMs = Math.max(notBeforeMs, lastMs == null ? 0 : lastMs + settings.intervalMs());
+        long dueMs = Math.max(notBeforeMs, site.lastOwnBackupMs(0) + settings.intervalMs());
         if (isDue(shard.broker().timeMs(), dueMs, settings.intervalMs()) && !site.isFenced()) {
             BackupStatus unused = start();
         }
@@ -199,7 +196,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
     }
 
     private @Nullable BackupSummary last() {
-        return table().get(LAST);
+        return table().get(SiteState.LAST_BACKUP);
     }
 
     @Override
@@ -262,10 +259,15 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
             throw AdminException.invalid("backup.destination: not set (expected: a directory or a bucket in the"
                     + " server's settings; 'tern backup DEST' needs none)");
         }
-        if (site.isFenced()) {
-            throw AdminException.invalid("backup.destination: it belongs to the site that has replaced this one;"
-                    + " 'tern backup DEST' writes to another");
+        ContinuousBackup rounds = continuous;
+        if (site.isFenced() && (rounds == null || rounds.isReplaced())) {
+            throw AdminException.invalid(ContinuousBackup.REPLACED);
         }
+        startThread();
+        return status();
+    }
+
+    private synchronized void startThread() {
         if (run == null && !isClosed) {
             var pacer = new BackupPacer(settings.bytesPerSecond(), shard.node().clock());
             var thread = new Thread(() -> write(pacer), "tern-backup");
@@ -274,7 +276,6 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
             run = new Run(thread, pacer);
             thread.start();
         }
-        return status();
     }
 
     private void write(BackupPacer pacer) {
@@ -282,9 +283,14 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
         String problem = "see the server log";
         long pauseMs = Math.min(settings.intervalMs(), RETRY_MS_MAX);
         try {
+            ContinuousBackup rounds = continuous;
+            while (rounds != null && !rounds.mayBackUp()) {
+                pacer.pause(CLAIM_POLL_MS);
+            }
+            // The successor of a fenced site decides which backups to keep.
             BackupWriter.Result result = new BackupWriter(owner.get(), store(), pacer, now -> progress = now)
                     .asServer()
-                    .run(settings.keep());
+                    .run(site.isFenced() ? 0 : settings.keep());
             BackupSummary backup = result.backup();
             LOG.info(
                     "Backup {} is complete in {}: {} of {} bytes copied",
@@ -300,7 +306,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
             // Set the pause before storing the backup time, which may fail. Without the pause, backups would repeat
             // rapidly and the older ones would be pruned.
             pauseMs = startMs + settings.intervalMs() - shard.broker().timeMs();
-            put(LAST_OWN, startMs);
+            site.onOwnBackup(startMs);
         } catch (InterruptedIOException stopped) {
             problem = BackupWriter.reason(stopped);
             pauseMs = settings.intervalMs();
@@ -423,7 +429,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
     private void identifyFirstTimeline() {
         boolean unused = new LoggedSettings(new ShardAccess(shard.broker())).change(edit -> {
             boolean isNew = edit.table().get(BackupHistory.RESTORE_ID) == null
-                    && edit.table().get(LAST) == null;
+                    && edit.table().get(SiteState.LAST_BACKUP) == null;
             if (isNew) {
                 edit.put(BackupHistory.RESTORE_ID, BackupHistory.newRestoreId(1));
             }
@@ -440,7 +446,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
         if (site.isFenced()) {
             return;
         }
-        put(LAST, backup);
+        put(SiteState.LAST_BACKUP, backup);
         long nowMs = shard.broker().timeMs();
         BackupPositions positions = BackupPositions.of(table());
         attempts.complete(

@@ -1,22 +1,32 @@
 package io.ternmq.backup;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The rounds of one history in a store. Each is created once and never replaced, so a deposed leader cannot overwrite
- * the next leader's round, and no lock is needed. Not thread-safe.
+ * the next leader's round, and no lock is needed. A search takes requests in the logarithm of their number. Not
+ * thread-safe.
  *
  * @param history its name
  */
-record StoredRounds(BackupStore store, String history) {
+public record StoredRounds(BackupStore store, String history) {
     static final String PREFIX = "round-";
+    static final long NONE = -1;
+    /** A bucket lists this many names in one response. */
+    static final int PAGE_NAMES = 1_000;
 
+    private static final String GAP_PREFIX = "gap-";
     private static final Pattern NUMBER = Pattern.compile("\\d{12}");
+
+    public record Numbered(long number, Round round) {}
 
     /** The dot keeps one history's name from being the prefix of another's. */
     private String prefix() {
@@ -24,22 +34,65 @@ record StoredRounds(BackupStore store, String history) {
     }
 
     String name(long number) {
-        return prefix() + String.format(Locale.ROOT, "%012d", number);
+        return prefix() + digits(number);
     }
 
-    /** Returns the numbers in ascending order. */
-    List<Long> numbers() throws IOException {
-        return store.list(prefix()).keySet().stream()
-                .map(name -> name.substring(prefix().length()))
-                .filter(NUMBER.asMatchPredicate())
-                .map(Long::valueOf)
-                .sorted()
-                .toList();
+    private static String digits(long number) {
+        return String.format(Locale.ROOT, "%012d", number);
+    }
+
+    /** Returns the lowest numbers that are at least {@code from}, ascending. */
+    List<Long> numbers(long from, int countMax) throws IOException {
+        List<Long> numbers = new ArrayList<>();
+        for (String after = from <= 0 ? "" : name(from - 1); numbers.size() < countMax; ) {
+            int wanted = Math.min(PAGE_NAMES, countMax - numbers.size());
+            List<String> names = store.namesAfter(prefix(), after, wanted);
+            for (String name : names) {
+                String suffix = name.substring(prefix().length());
+                if (NUMBER.matcher(suffix).matches()) {
+                    numbers.add(Long.valueOf(suffix));
+                }
+                after = name;
+            }
+            if (names.size() < wanted) {
+                break;
+            }
+        }
+        return numbers;
+    }
+
+    private long first(long from) throws IOException {
+        List<Long> found = numbers(from, 1);
+        return found.isEmpty() ? NONE : found.get(0);
+    }
+
+    /**
+     * Returns the highest number, or {@link #NONE}.
+     *
+     * @param hint a number that was the highest a moment ago; 0 for none
+     */
+    long last(long hint) throws IOException {
+        List<Long> page = numbers(hint, PAGE_NAMES);
+        if (page.isEmpty()) {
+            return hint <= 0 ? NONE : last(0);
+        }
+        long low = page.get(page.size() - 1);
+        if (page.size() < PAGE_NAMES) {
+            return low;
+        }
+        long step = PAGE_NAMES;
+        for (long found; (found = first(low + step)) != NONE; step *= 2) {
+            low = found;
+        }
+        while (step > PAGE_NAMES) {
+            step /= 2;
+            low = Math.max(low, first(low + step));
+        }
+        return last(low);
     }
 
     /** Returns null if there is no such round. */
-    @Nullable
-    Round read(long number) throws IOException {
+    public @Nullable Round read(long number) throws IOException {
         try {
             return Round.decode(name(number), store.get(name(number), Round.BYTES_MAX));
         } catch (NoSuchFileException missing) {
@@ -47,19 +100,80 @@ record StoredRounds(BackupStore store, String history) {
         }
     }
 
-    /** Returns the index of the last of these rounds that continues the logs, or -1. */
-    int lastContinuing(List<Long> numbers, List<Round.Cursor> ends) throws IOException {
-        int found = -1;
-        for (int low = 0, high = numbers.size() - 1; low <= high; ) {
-            int middle = (low + high) >>> 1;
-            int index = middle;
-            Round round = readIntact(numbers.get(index));
-            while (round == null && index < high) {
-                round = readIntact(numbers.get(++index));
+    /** Like {@link #read}, but also returns null for a corrupt round. */
+    public @Nullable Round readIntact(long number) throws IOException {
+        try {
+            return read(number);
+        } catch (CorruptFileException corrupt) {
+            return null;
+        }
+    }
+
+    /**
+     * Returns the first intact round from a number on, or null at the end. A missing or corrupt round does no harm if
+     * the logs lack nothing before the next one, as after a lost heartbeat.
+     *
+     * @throws GapException if the logs cannot be continued to the end of the rounds
+     */
+    public @Nullable Numbered next(long from, List<Round.Cursor> ends) throws IOException {
+        String damage = null;
+        boolean isListed = false;
+        for (long number = from; ; ) {
+            Round round;
+            try {
+                round = read(number);
+            } catch (CorruptFileException corrupt) {
+                damage = damage == null ? corrupt.getMessage() : damage;
+                number++;
+                isListed = false;
+                continue;
             }
-            if (round != null && round.continues(ends)) {
-                found = index;
-                low = index + 1;
+            if (round != null) {
+                if (!round.continues(ends)) {
+                    throw new GapException(damage == null ? name(number) + " follows a missing round" : damage);
+                }
+                return new Numbered(number, round);
+            }
+            long later = first(number);
+            if (later == NONE && damage != null) {
+                throw new GapException(damage);
+            } else if (later == NONE) {
+                return null;
+            } else if (later == number && isListed) {
+                throw new IOException(store.location() + " lists " + name(number) + ", but does not return it");
+            } else if (later != number && damage == null) {
+                damage = name(number) + " is missing";
+            }
+            number = later;
+            isListed = true;
+        }
+    }
+
+    /** Returns the last intact round up to a number, or null. */
+    @Nullable
+    Numbered lastIntact(long numberMax) throws IOException {
+        Round round = numberMax < 0 ? null : readIntact(numberMax);
+        return round == null ? search(numberMax - 1, any -> true) : new Numbered(numberMax, round);
+    }
+
+    /** Returns the last round that continues the logs, or null. */
+    public @Nullable Numbered lastContinuing(List<Round.Cursor> ends) throws IOException {
+        return search(last(0), round -> round.continues(ends));
+    }
+
+    /** @param isEarly true for the rounds up to the wanted one, and false for the later ones */
+    private @Nullable Numbered search(long numberMax, Predicate<Round> isEarly) throws IOException {
+        Numbered found = null;
+        for (long low = numberMax < 0 ? NONE : first(0), high = numberMax; low != NONE && low <= high; ) {
+            long middle = (low + high) >>> 1;
+            long number = middle;
+            Round round = readIntact(number);
+            while (round == null && (number = first(number + 1)) != NONE && number <= high) {
+                round = readIntact(number);
+            }
+            if (round != null && isEarly.test(round)) {
+                found = new Numbered(number, round);
+                low = number + 1;
             } else {
                 high = middle - 1;
             }
@@ -67,13 +181,26 @@ record StoredRounds(BackupStore store, String history) {
         return found;
     }
 
-    /** Like {@link #read}, but also returns null for a corrupt round. */
-    @Nullable
-    Round readIntact(long number) throws IOException {
+    /** Asks the site to check the rounds from this number on. It reads none again by itself, and lists only names. */
+    public void reportGap(long number) {
         try {
-            return read(number);
-        } catch (CorruptFileException corrupt) {
-            return null;
+            boolean unused = store.create(GAP_PREFIX + history, digits(number).getBytes(StandardCharsets.US_ASCII));
+        } catch (IOException readOnly) {
+            // The caller reports the gap to the operator too.
+        }
+    }
+
+    /** Removes and returns the number of a {@link #reportGap}, or {@link #NONE}. */
+    long takeReportedGap() throws IOException {
+        String name = GAP_PREFIX + history;
+        if (!store.exists(name)) {
+            return NONE;
+        }
+        try {
+            String text = new String(store.get(name, PAGE_NAMES), StandardCharsets.US_ASCII);
+            return NUMBER.matcher(text).matches() ? Long.parseLong(text) : NONE;
+        } finally {
+            store.delete(List.of(name));
         }
     }
 
@@ -83,8 +210,11 @@ record StoredRounds(BackupStore store, String history) {
      * @param backup null to delete all
      */
     void deleteBefore(@Nullable BackupManifest backup) throws IOException {
-        List<Long> numbers = numbers();
-        int count = backup == null ? numbers.size() : Math.max(0, lastContinuing(numbers, backup.cuts()));
-        store.delete(numbers.subList(0, count).stream().map(this::name).toList());
+        Numbered kept = backup == null ? null : lastContinuing(backup.cuts());
+        long end = backup == null ? Long.MAX_VALUE : kept == null ? 0 : kept.number;
+        store.delete(numbers(0, Integer.MAX_VALUE).stream()
+                .filter(number -> number < end)
+                .map(this::name)
+                .toList());
     }
 }

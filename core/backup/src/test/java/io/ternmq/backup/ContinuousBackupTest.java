@@ -2,324 +2,268 @@ package io.ternmq.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.ternmq.admin.BackupAdmin;
+import io.ternmq.backup.standby.Feed;
+import io.ternmq.backup.standby.Promotion;
+import io.ternmq.backup.standby.StandbyDirectory;
+import io.ternmq.backup.standby.StandbyPhase;
 import io.ternmq.log.DataFormat;
-import io.ternmq.log.LogSettings;
 import io.ternmq.node.admin.local.StandbyLevel;
+import io.ternmq.protocol.file.AtomicFile;
 import io.ternmq.protocol.state.StateTable;
-import io.ternmq.shard.ShardSettings;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
+import java.util.NavigableMap;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.FutureTask;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
+/** The situations that {@link SiteSimulation} does not draw. */
 class ContinuousBackupTest {
-    private final AtomicLong clock = new AtomicLong(1_700_000_000_000L);
+    private final SimulatedTime time = new SimulatedTime();
+    private final NavigableMap<String, byte[]> files = new TreeMap<>();
+    private final SimulatedStore store = new SimulatedStore(files, time, new Random(1));
 
     @TempDir
     private Path folder;
 
-    private BackupStore store;
-    private BackedUpNode node;
+    private SimulatedMachine first;
+    private SimulatedMachine second;
     private StoredRounds rounds;
-    private RoundWriter writer;
 
     @BeforeEach
     void start() throws IOException {
-        store = BackupStore.of(folder.resolve("store").toString(), clock::get);
-        node = new BackedUpNode(folder.resolve("first"), clock, Long.MAX_VALUE);
-        node.admin.backups().follow(store.location(), 0);
-        rounds = new StoredRounds(store, node.backUp(store, 0).backup().history());
-        writer = new RoundWriter(store, rounds.history());
+        first = machine("first");
+        second = machine("second");
+        first.serve(true);
+        time.pass(2_000);
+        rounds = new StoredRounds(store, backups().status().history());
+    }
+
+    private SimulatedMachine machine(String name) {
+        return new SimulatedMachine(folder.resolve(name), new SimulatedStore(files, time, new Random(1)), time);
+    }
+
+    private BackupAdmin backups() {
+        return first.node().admin.backups();
     }
 
     @AfterEach
-    void stop() {
-        node.close();
+    void stop() throws IOException {
+        first.close();
+        second.close();
     }
 
-    private long put(String key) throws IOException {
-        long timeMs = node.put(key);
-        while (!writer.write(node.admin)) {
-            assertThat(rounds.numbers()).isNotEmpty(); // another writer was first
-        }
+    private long send(String key) {
+        assertThat(first.send(key)).isTrue();
+        long timeMs = time.nowMs();
+        time.pass(1_000);
         return timeMs;
     }
 
     private Set<String> keysIn(Path data) throws IOException {
-        try (var opened = new BackedUpNode(data, clock, Long.MAX_VALUE)) {
+        try (var opened = new BackedUpNode(data, time.clock, Long.MAX_VALUE)) {
             return opened.keys();
         }
     }
 
     private Set<String> restore(long untilMs) throws IOException {
         Path data = Files.createTempDirectory(folder, "restored");
-        Restore.of(store, null, untilMs).into(data, new Restore.Options(new byte[0], 0, clock::get, bytes -> {}));
+        Restore.of(store, null, untilMs).into(data, new Restore.Options(new byte[0], 0, time::nowMs, bytes -> {}));
         return keysIn(data);
     }
 
-    private Standby standby(String name) throws IOException {
-        LogSettings log = LogSettings.defaults().withSizes(8 * 1024, 0, 4_096).withScrub(0);
-        // Elapsed time runs faster, so that a promotion does not wait for seconds.
-        return Standby.start(
-                folder.resolve(name),
-                Feed.ofStore(store.location(), "", clock::get),
-                ShardSettings.of(log, ShardSettings.Flush.SYNC),
-                offered -> offered,
-                clock::get,
-                () -> System.nanoTime() * 4);
+    private void follow() throws IOException {
+        second.follow(second.storeFeed());
+        awaitStatus("following");
     }
 
-    private static void awaitTime(Standby standby, long timeMs) {
-        await().atMost(Duration.ofMinutes(1))
-                .pollInterval(Duration.ofMillis(10))
-                .until(
-                        standby::status,
-                        status -> status.dataTimeMs() >= timeMs
-                                && status.problems().isEmpty());
+    private void awaitStatus(String text) {
+        time.passUntil(60_000, () -> second.standby().status().toString().contains(text));
+        assertThat(second.standby().status().toString()).contains(text);
     }
 
     @Test
-    void aRestoreReachesEveryMomentOfTheRoundsWhateverWriterHasWrittenThem() throws IOException {
-        var random = new Random(1);
-        List<RoundWriter> leaders = List.of(writer, new RoundWriter(store, rounds.history()));
-        List<Long> timesMs = new ArrayList<>();
-        for (int i = 0; i < 30; i++) {
-            writer = leaders.get(random.nextInt(2));
-            timesMs.add(put("key" + i));
+    void aRestoreReachesEveryMomentOfTheRoundsWhateverLeaderHasWrittenThem() throws IOException {
+        long startMs = time.nowMs() - 1;
+        List<Long> timesMs = new ArrayList<>(List.of(send("key")));
+        var nextLeader = new RoundWriter(rounds, time::nowMs, () -> false, startMs);
+        for (int i = 1; i < 30; i++) {
+            first.send("key" + i);
+            timesMs.add(time.nowMs());
+            if (i % 3 == 1) {
+                assertThat(nextLeader.write(first.node().admin)).isNotEqualTo(RoundWriter.Result.CLAIMING);
+            }
+            time.pass(1_000);
         }
         assertThat(restore(timesMs.get(17))).hasSize(18);
         assertThat(restore(Restore.EVERYTHING)).hasSize(30);
     }
 
     @Test
-    void anIdleSiteWritesNothingAndBackupsReplaceOldRounds() throws IOException {
-        put("a");
-        put("b");
-        Map<String, Long> files = store.list("");
-        node.admin.backups().follow(store.location(), 0);
-        assertThat(writer.write(node.admin)).isTrue();
-        assertThat(store.list("")).isEqualTo(files);
+    void anIdleSiteWritesOnlyHeartbeatsAndBackupsReplaceOldRounds() throws IOException {
+        send("a");
+        long end = backups().end().position();
+        long last = rounds.last(0);
+        time.pass(10 * SiteTiming.HEARTBEAT_MS);
+        assertThat(backups().end().position()).isEqualTo(end);
+        assertThat(rounds.last(0) - last).isBetween(9L, 11L);
 
-        for (String key : List.of("c", "d")) {
-            node.backUp(store, 0);
-            put(key);
+        for (String key : List.of("b", "c")) {
+            first.node().backUp(store, 0);
+            send(key);
         }
-        assertThat(rounds.numbers()).doesNotContain(0L);
-        assertThat(restore(Restore.EVERYTHING)).containsExactlyInAnyOrder("a", "b", "c", "d");
+        assertThat(rounds.numbers(0, 1).get(0)).isGreaterThan(last);
+        assertThat(restore(Restore.EVERYTHING)).containsExactlyInAnyOrder("a", "b", "c");
     }
 
     @Test
-    void aMissingRoundFailsARestoreAndStopsAStandbyLoudlyUntilTheNextBackup() throws IOException {
-        put("a");
-        put("b");
-        put("c");
-        store.delete(List.of(rounds.name(1)));
-        assertThatThrownBy(() -> restore(Restore.EVERYTHING)).hasMessageContaining("follows a missing round");
+    void aStandbyStartsAndIsPromotedWithFewRequestsHoweverManyRoundsThereAre() throws IOException {
+        follow();
+        first.close();
+        time.pass(1_000);
+        second.close();
+        long last = rounds.last(0);
+        byte[] heartbeat = rounds.read(last).claim().encode();
+        LongStream.rangeClosed(1, 100_000).forEach(later -> files.put(rounds.name(last + later), heartbeat));
+        assertThat(rounds.last(0)).isEqualTo(last + 100_000);
 
-        try (Standby standby = standby("second")) {
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> standby.status().problems().toString().contains("is missing"));
-            assertThatThrownBy(() -> standby.promote(Promotion.Mode.NORMAL)).hasMessageContaining("--force");
-            node.backUp(store, 0);
-            awaitTime(standby, put("d"));
-            assertThat(standby.promote(Promotion.Mode.NORMAL).isPlanned()).isFalse();
-        }
-        assertThat(keysIn(folder.resolve("second"))).containsExactlyInAnyOrder("a", "b", "c", "d");
+        second.store.untilFailure = Integer.MAX_VALUE;
+        second.follow(second.storeFeed());
+        time.passUntil(600_000, () -> second.standby().phase() == StandbyPhase.FOLLOWING);
+        assertThat(second.promote(Promotion.Mode.NORMAL).join().isFenced()).isTrue();
+        assertThat(Integer.MAX_VALUE - second.store.untilFailure).isLessThan(500);
     }
 
     @Test
-    void onlyOneOfTwoStandbysIsPromoted() throws IOException {
-        long timeMs = put("a");
-        try (Standby second = standby("second");
-                Standby third = standby("third")) {
-            awaitTime(second, timeMs);
-            awaitTime(third, timeMs);
-            assertThat(second.promote(Promotion.Mode.NORMAL).isFenced()).isTrue();
-            assertThatThrownBy(() -> third.promote(Promotion.Mode.FORCED)).hasMessageContaining("another standby");
-        }
+    void aStandbyOfASiteThatCannotUploadDoesNotClaimToFollow() throws IOException {
+        follow();
+        first.store.isDown = true;
+
+        awaitStatus("no current round has come");
+        assertThat(second.standby().status().state()).isEqualTo("stalled");
+        assertThat(first.backup().problems().toString()).contains("the store is down");
+        assertThatThrownBy(second.promote(Promotion.Mode.PLANNED)::join).hasMessageContaining("nothing has changed");
+        assertThat(Fence.all(store)).isEmpty();
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"SWITCHING", "FAILING_OVER", "MOVING"})
-    void aStartFinishesAnInterruptedPromotion(StandbyDirectory.Phase phase) throws IOException {
-        long timeMs = put("a");
-        try (Standby standby = standby("second")) {
-            awaitTime(standby, timeMs);
-        }
-        var directory = new StandbyDirectory(folder.resolve("second"));
-        directory.claim(
-                node.admin.backups().site().id(),
-                BackupManifest.newest(store, rounds.history()).history());
-        directory.enter(phase);
+    @Test
+    void aSeedThatFailsAtItsEndIsRepeated() throws IOException {
+        send("a");
+        second.follow(second.storeFeed());
+        Path obstacle = Files.createDirectory(second.data.resolve(DataFormat.FOLLOWING + AtomicFile.TEMPORARY_SUFFIX));
+        awaitStatus("standby-behind");
+        Files.delete(obstacle);
 
-        assertThat(standby("second")).isNull();
-        assertThat(keysIn(folder.resolve("second"))).containsExactly("a");
+        awaitStatus("following");
+        assertThat(second.keys()).containsExactly("a");
+    }
+
+    @Test
+    void aFenceThatAnotherWriterOverwritesIsNoticedWhenItIsReadAgain() throws IOException {
+        follow();
+        String site = backups().site().id();
+        first.close();
+        CompletableFuture<Promotion.Result> promotion = second.standby().promote(Promotion.Mode.NORMAL);
+        time.passUntil(5_000, () -> second.standby().phase() == StandbyPhase.DRAINING);
+        var other = new Fence(site, rounds.history(), SiteState.newId(), rounds.history());
+        files.put("fence-" + site, other.text().getBytes(StandardCharsets.US_ASCII));
+
+        time.passUntil(20_000, promotion::isDone);
+        assertThatThrownBy(promotion::join).hasMessageContaining("another standby");
     }
 
     @Test
     void aFenceIsTheLastRecordAndOnlyForItsOwnSite() {
-        BackupAdmin backups = node.admin.backups();
+        BackupAdmin backups = backups();
         String successor = SiteState.newId();
         assertThatThrownBy(() -> backups.fence("other", successor)).hasMessageContaining("the id of this site");
         assertThat(backups.fence(backups.site().id(), successor)).isEqualTo(successor);
         long end = backups.end().position();
 
         assertThat(backups.fence(backups.site().id(), SiteState.newId())).isEqualTo(successor);
-        assertThatThrownBy(() -> node.put("a")).hasMessageContaining("fenced");
+        assertThat(first.send("a")).isFalse();
         assertThat(backups.end().position()).isEqualTo(end);
     }
 
     @Test
     void anOlderStandbyBlocksAHigherFeatureLevelUntilItIsSilentForDays() throws IOException {
-        StandbyReports.write(store, "old", 6, clock.get());
-        StandbyReports.write(store, "new", 7, clock.get());
-        node.admin.backups().follow("there", StandbyReports.lowestLevel(store, clock.get()));
-        StateTable table = node.shard.catalog().table();
+        StandbyReports.write(store, "old", 6, time.nowMs());
+        StandbyReports.write(store, "new", 7, time.nowMs());
+        time.pass(2 * ContinuousBackup.AUDIT_MS);
+        StateTable table = first.node().shard.catalog().table();
 
-        assertThatThrownBy(() -> StandbyLevel.requireSupport(table, 7, clock.get()))
+        assertThatThrownBy(() -> StandbyLevel.requireSupport(table, 7, time.nowMs()))
                 .hasMessageContaining("upgrade the standby first");
-        long laterMs = clock.get() + TimeUnit.DAYS.toMillis(5);
+        long laterMs = time.nowMs() + TimeUnit.DAYS.toMillis(5);
         StandbyLevel.requireSupport(table, 7, laterMs);
         assertThat(StandbyReports.lowestLevel(store, laterMs)).isZero();
     }
 
-    private Fence awaitFence() {
-        String site = node.admin.backups().site().id();
-        return await().atMost(Duration.ofMinutes(1)).until(() -> Fence.read(store, site), Objects::nonNull);
-    }
+    @Test
+    void aFencedSiteThatRestartsWritesNothingBesideItsSuccessor() throws IOException {
+        follow();
+        assertThat(second.promote(Promotion.Mode.PLANNED).join().isPlanned()).isTrue();
+        first.close();
+        second.close();
+        second.serve(true);
+        second.send("b");
+        time.pass(10_000);
+        second.close();
+        Set<String> before = Set.copyOf(files.keySet());
 
-    private static void awaitProblem(Standby standby, String text) {
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> standby.status().problems().toString().contains(text));
+        first.serve(true);
+        time.pass(60_000);
+        assertThat(first.backup().problems()).isEmpty();
+        assertThatThrownBy(first.backup()::mayBackUp).hasMessageContaining("has replaced this one");
+        assertThat(files.keySet()).isEqualTo(before);
     }
 
     @Test
-    void aFencedSiteThatRestartsWritesNoRoundBetweenThoseOfItsSuccessor() throws Exception {
-        try (Standby standby = standby("second")) {
-            awaitTime(standby, put("a"));
-            var promotion = new FutureTask<>(() -> standby.promote(Promotion.Mode.PLANNED));
-            new Thread(promotion).start();
-            awaitFence().apply(node.admin);
-            writer.write(node.admin);
-            assertThat(promotion.get().isPlanned()).isTrue();
-        }
-        try (var successor = new BackedUpNode(folder.resolve("second"), clock, Long.MAX_VALUE)) {
-            successor.put("b");
-            assertThat(new RoundWriter(store, rounds.history()).write(successor.admin))
-                    .isTrue();
-        }
-        List<Long> numbers = rounds.numbers();
+    void aPromotionFencesNothingIfTheStandbyCannotFollow() throws IOException {
+        follow();
+        first.store.isDown = true;
+        long last = rounds.last(0);
+        var newer =
+                new Round(true, DataFormat.CURRENT + 1, "", rounds.read(last).parts());
+        store.create(rounds.name(last + 1), newer.encode());
+        awaitStatus("feature level");
 
-        assertThatThrownBy(() -> new RoundWriter(store, rounds.history()).write(node.admin))
-                .isInstanceOf(GapException.class);
-        assertThat(rounds.numbers()).isEqualTo(numbers);
+        assertThatThrownBy(second.promote(Promotion.Mode.NORMAL)::join).hasMessageContaining("nothing has changed");
+        assertThat(Fence.all(store)).isEmpty();
     }
 
     @Test
-    void aPlannedSwitchFencesNothingIfTheStandbyCannotFollow() throws IOException {
-        try (Standby standby = standby("second")) {
-            awaitTime(standby, put("a"));
-            var newer =
-                    new Round(true, DataFormat.CURRENT + 1, "", rounds.read(0).parts());
-            store.create(rounds.name(1), newer.encode());
-            awaitProblem(standby, "feature level");
-
-            assertThatThrownBy(() -> standby.promote(Promotion.Mode.PLANNED))
-                    .hasMessageContaining("nothing has changed");
-            assertThat(Fence.all(store)).isEmpty();
-        }
-    }
-
-    @Test
-    void aStandbyOfAFencedSiteDoesNotClaimToFollow() throws IOException {
-        try (Standby standby = standby("second")) {
-            awaitTime(standby, put("a"));
-            node.admin.backups().fence(node.admin.backups().site().id(), SiteState.newId());
-            writer.write(node.admin);
-
-            awaitProblem(standby, "the first site is fenced");
-            assertThat(standby.status().state()).isEqualTo("catching-up");
-        }
-    }
-
-    @Test
-    void aStandbyKeepsTheLogThatARollbackOfTheFirstSiteHasLost() throws IOException {
+    void aSiteWhoseDiskWasRolledBackBeginsANewHistoryAndTheStandbyKeepsWhatItHasLost() throws IOException {
         Path snapshot = folder.resolve("snapshot");
-        node.close();
-        try (Stream<Path> files = Files.walk(folder.resolve("first"))) {
-            for (Path file : files.toList()) {
-                Files.copy(file, snapshot.resolve(folder.resolve("first").relativize(file)));
-            }
-        }
-        node = new BackedUpNode(folder.resolve("first"), clock, Long.MAX_VALUE);
-        node.put("lost", 20);
-        try (Standby standby = standby("second")) {
-            awaitTime(standby, put("last"));
-            node.close();
-            node = new BackedUpNode(snapshot, clock, Long.MAX_VALUE);
-            assertThatThrownBy(() -> put("a")).isInstanceOf(GapException.class);
-            node.backUp(store, 0);
-            awaitTime(standby, put("b"));
-        }
+        first.copyTo(snapshot);
+        send("lost");
+        follow();
+        first.close();
+        first = machine("snapshot");
+        first.serve(true);
+        send("new");
 
-        List<Path> kept = StandbyDirectory.list(folder.resolve("second"), "diverged-.*");
-        assertThat(kept).hasSize(1);
-        assertThat(keysIn(kept.get(0))).contains("last");
-    }
-
-    @Test
-    void aNodeWithoutEveryShardKeepsItsRaftLogs() throws IOException {
-        Path raft = Files.createFile(
-                Files.createDirectories(folder.resolve("member/cluster")).resolve("node"));
-
-        assertThatThrownBy(() -> standby("member")).hasMessageContaining("lacks shard 0");
-        assertThat(raft).exists();
-    }
-
-    /** The arguments are the steps that a crash has let the old site take. */
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3})
-    void anOldSiteKeepsItsTailWhereverItsReturnIsInterrupted(int steps) throws IOException {
-        put("a");
-        node.put("tail");
-        Path data = folder.resolve("first");
-        new Fence(node.admin.backups().site().id(), rounds.history(), SiteState.newId(), rounds.history()).write(store);
-        node.close();
-        node = new BackedUpNode(folder.resolve("unused"), clock, Long.MAX_VALUE);
-        Files.createFile(PendingFence.file(data));
-        Files.createDirectories(StandbyDirectory.work(data));
-        var directory = new StandbyDirectory(data);
-        List<Restore.Step> all =
-                List.of(directory::create, directory::adoptLogs, () -> directory.keepDiverged(rounds.history(), true));
-        for (Restore.Step step : all.subList(0, steps)) {
-            step.run();
-        }
-
-        try (Standby standby = standby("first")) {
-            awaitProblem(standby, "waiting for the first backup");
-        }
-        assertThat(keysIn(StandbyDirectory.diverged(data, rounds.history()).get(0)))
-                .containsExactlyInAnyOrder("a", "tail");
-        assertThat(PendingFence.file(data)).doesNotExist();
+        awaitStatus("set standby.history");
+        assertThatThrownBy(second.promote(Promotion.Mode.NORMAL)::join).hasMessageContaining("nothing has changed");
+        second.close();
+        second.follow(Feed.ofStore(() -> store, backups().status().history(), time::nowMs));
+        awaitStatus("following");
+        assertThat(second.keys()).containsExactly("new");
+        assertThat(keysIn(
+                        StandbyDirectory.diverged(second.data, rounds.history()).get(0)))
+                .containsExactly("lost");
     }
 }

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.backup.standby.Feed;
+import io.ternmq.backup.standby.Promotion;
+import io.ternmq.backup.standby.StandbyPhase;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.recovery.LogAssembler;
 import io.ternmq.protocol.member.PendingOffset;
@@ -13,7 +16,6 @@ import io.ternmq.protocol.send.ProducerTransaction;
 import io.ternmq.protocol.send.TransactionalId;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.upgrade.FeatureLevel;
-import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.dedup.ProducerBatchRule;
@@ -158,32 +160,26 @@ class TransactionRestoreTest {
                 List.of(atShard2, atShard1 - atShard2, atShard0 - atShard1, steps.size() - atShard0, 0));
         var server = shards.get(0)
                 .observed(call -> run(call.operation().name().equals("backups.end") ? counts.remove() : 0), shards);
-        assertThat(new RoundWriter(store, server.backups().status().history()).write(server))
-                .isTrue();
+        var rounds = new StoredRounds(store, server.backups().status().history());
+        assertThat(new RoundWriter(rounds, clocks.get(0)::get, () -> false, Long.MAX_VALUE).write(server))
+                .isEqualTo(RoundWriter.Result.CURRENT);
         assertThat(committed(restore(Restore.EVERYTHING))).containsOnly(expected);
 
         Path data = folder.resolve("standby");
-        try (Standby standby = standby(data)) {
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> standby.status().state().equals("following"));
-        }
-        store.delete(store.list(StoredRounds.PREFIX).keySet());
-        try (Standby standby = standby(data)) {
-            assertThat(standby.promote(Promotion.Mode.FORCED).isPlanned()).isFalse();
+        var time = new SimulatedTime();
+        time.clock.set(clocks.get(0).get());
+        try (var machine = new SimulatedMachine(data, null, time)) {
+            machine.follow(Feed.ofStore(() -> store, "", time::nowMs));
+            assertThat(time.passUntil(5_000, () -> machine.standby().phase() == StandbyPhase.FOLLOWING))
+                    .isTrue();
+            machine.close();
+            store.delete(store.list(StoredRounds.PREFIX).keySet());
+            machine.follow(Feed.ofStore(() -> store, "", time::nowMs));
+            assertThat(machine.promote(Promotion.Mode.FORCED).join().isPlanned())
+                    .isFalse();
         }
 
         assertThat(committed(data)).containsOnly(expected);
-    }
-
-    private Standby standby(Path data) throws IOException {
-        LogSettings log = LogSettings.defaults().withSizes(8 * 1024, 0, 4_096).withScrub(0);
-        return Standby.start(
-                data,
-                Feed.ofStore(store.location(), "", clocks.get(0)::get),
-                ShardSettings.of(log, ShardSettings.Flush.SYNC),
-                offered -> offered,
-                clocks.get(0)::get,
-                () -> System.nanoTime() * 10);
     }
 
     @ParameterizedTest

@@ -218,7 +218,7 @@ public final class EmbeddedNode {
     /** Resumes the stored schedules and the backup schedule, if there are any. */
     void startSchedules() {
         if (backups.intervalMs() > 0) {
-            shardBackups.of(shard()).schedule();
+            shardBackups.of(shard()).schedule(shard().clock().time());
         }
         if (!broker.catalog().table().ids(StateKind.SCHEDULE).isEmpty()) {
             shardSchedules.of(shard()).start();

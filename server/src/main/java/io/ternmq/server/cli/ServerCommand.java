@@ -1,6 +1,6 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.backup.PendingFence;
+import io.ternmq.backup.standby.PendingFence;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.terminal.Console;
 import io.ternmq.cli.terminal.ExitStatus;

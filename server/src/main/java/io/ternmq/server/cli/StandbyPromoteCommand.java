@@ -1,6 +1,6 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.backup.Promotion;
+import io.ternmq.backup.standby.Promotion;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.LeafCommand;
 import io.ternmq.cli.terminal.ExitStatus;
@@ -31,7 +31,8 @@ final class StandbyPromoteCommand extends LeafCommand {
 
     @Option(
             names = "--force",
-            description = "promote what the standby has, even after a gap or without reaching its source")
+            description =
+                    "promote what the standby has, even after a gap, without reaching its source, or in place of another standby")
     private boolean isForced;
 
     StandbyPromoteCommand(CommandContext context) {
@@ -45,7 +46,7 @@ final class StandbyPromoteCommand extends LeafCommand {
         }
         Promotion.Mode mode =
                 isPlanned ? Promotion.Mode.PLANNED : isForced ? Promotion.Mode.FORCED : Promotion.Mode.NORMAL;
-        String json = new StandbyRequests(data).call(mode.name());
+        String json = StandbyControl.call(data, mode.name());
         context.out().println(common.json() ? json : text(JsonObject.read(json)));
         return ExitStatus.OK;
     }
@@ -59,6 +60,6 @@ final class StandbyPromoteCommand extends LeafCommand {
                 + System.lineSeparator()
                 + (Boolean.TRUE.equals(result.toMap().get("fenced"))
                         ? "The first site stops accepting sends when it reads its fence"
-                        : "The first site is not fenced yet. If it runs, stop it");
+                        : "The other site is not fenced yet. If it runs, stop it");
     }
 }

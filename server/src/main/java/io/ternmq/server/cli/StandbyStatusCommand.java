@@ -1,5 +1,6 @@
 package io.ternmq.server.cli;
 
+import io.ternmq.backup.standby.StandbyStatus;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.LeafCommand;
 import io.ternmq.cli.terminal.ExitStatus;
@@ -14,7 +15,7 @@ import picocli.CommandLine.Option;
         name = "status",
         description = {
             "Shows how current the standby on this machine is. Exits with 1 unless it follows without a problem.",
-            "With --json it prints an object: state (empty, seeding, catching-up, following), source, dataTime, lagMs, problems."
+            "With --json it prints an object: state (empty, seeding, catching-up, following, spare, stalled, promoting), source, dataTime, lagMs, problems."
         },
         footer = "  tern standby status --data /var/lib/ternmq")
 final class StandbyStatusCommand extends LeafCommand {
@@ -27,7 +28,7 @@ final class StandbyStatusCommand extends LeafCommand {
 
     @Override
     public Integer call() throws IOException {
-        String json = new StandbyRequests(data).call(StandbyRequests.STATUS);
+        String json = StandbyControl.call(data, StandbyControl.STATUS);
         JsonObject status = JsonObject.read(json);
         List<JsonObject> problems = status.objects("problems");
         String state = status.text("state", "");
@@ -41,6 +42,6 @@ final class StandbyStatusCommand extends LeafCommand {
                             + ", and its lag is " + status.number("lagMs", 0) + " ms");
             problems.forEach(problem -> context.out().println(problem.text("detail", "")));
         }
-        return problems.isEmpty() && state.equals("following") ? ExitStatus.OK : ExitStatus.FAILED;
+        return problems.isEmpty() && StandbyStatus.isCurrent(state) ? ExitStatus.OK : ExitStatus.FAILED;
     }
 }

@@ -1,7 +1,7 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.admin.BackupAdmin.Site;
-import io.ternmq.backup.StandbyDirectory;
+import io.ternmq.backup.standby.StandbyDirectory;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.QueueCommand;
 import io.ternmq.cli.copy.TailAppend;

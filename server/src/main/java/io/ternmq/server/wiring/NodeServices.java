@@ -39,6 +39,7 @@ import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.permit.PermitTransport;
 import io.ternmq.node.quota.QuotaExchange;
 import io.ternmq.protocol.net.EventLoops;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.pubsub.PubSub;
 import io.ternmq.pubsub.UpgradeCheck;
 import io.ternmq.schedule.ScheduleService;
@@ -73,6 +74,7 @@ public final class NodeServices implements AutoCloseable {
     private final PerShard<ShardBackups> backups;
     private final BackupSettings backupSettings;
     private final FenceCheck fenceCheck;
+    private final long startMs;
     private final PerShard<ScheduleService> schedules = new PerShard<>(
             shard -> ShardScheduleStore.service(shard.broker(), shard.identity().produceOptions(), null));
 
@@ -98,6 +100,7 @@ public final class NodeServices implements AutoCloseable {
         QuotaExchange.start(node);
         this.listeners = new ListenerDirectory(node, nanoClock);
         this.backupSettings = plan.backups();
+        this.startMs = node.clock().time();
         this.fenceCheck = new FenceCheck(backupSettings, node);
         this.backups =
                 new PerShard<>(shard -> new ShardBackups(shard, plan.backups(), () -> admin().as(AdminCaller.OWNER)));
@@ -201,9 +204,21 @@ public final class NodeServices implements AutoCloseable {
     /** Starts the schedules and the alert evaluation, which the metadata shard runs for all shards. */
     void startBackgroundWork(LocalShard metadata) {
         schedules.of(metadata).start();
-        backups.of(metadata).schedule();
+        backups.of(metadata).schedule(startMs);
         if (isMonitored) {
             NodeAlerts.start(metadata, admin);
+        }
+    }
+
+    /** Waits until a continuous backup that this node writes has everything that is acknowledged now. */
+    public void flushBackup(long timeoutMs) {
+        LocalShard metadata = node.router().metadata().local();
+        try {
+            if (metadata != null && backupSettings.isContinuous()) {
+                backups.of(metadata).flush(timeoutMs);
+            }
+        } catch (RejectedException resigned) {
+            // The next leader continues the backup.
         }
     }
 

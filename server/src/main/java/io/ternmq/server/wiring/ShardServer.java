@@ -229,6 +229,12 @@ public final class ShardServer implements AutoCloseable {
         adapters.disconnectClients(local);
     }
 
+    /** Closes a single server's ports of this shard, which still serves administration. */
+    public void closePorts() {
+        broker.stopDelivery();
+        adapters.close();
+    }
+
     /** Stops accepting clients, flushes accepted writes, and releases the data directory. */
     @Override
     public void close() {

@@ -32,7 +32,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2HeadersFrame;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.ternmq.admin.HealthProblem;
-import io.ternmq.backup.Standby;
+import io.ternmq.backup.standby.StandbyStatus;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.kafka.KafkaSettings;
 import io.ternmq.kafka.api.ApiVersionsApi;
@@ -92,21 +92,21 @@ public final class StandbyPorts implements AutoCloseable {
 
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("tern-standby-ports", true), NioIoHandler.newFactory());
-    private final Supplier<Standby.Status> status;
+    private final Supplier<StandbyStatus> status;
     private final EpochClock clock;
     private final RateLimitedLog warnings;
 
     private int connectionCount;
     private int httpPort;
 
-    private StandbyPorts(Supplier<Standby.Status> status, EpochClock clock) {
+    private StandbyPorts(Supplier<StandbyStatus> status, EpochClock clock) {
         this.status = status;
         this.clock = clock;
         this.warnings = new RateLimitedLog(LoggerFactory.getLogger(StandbyPorts.class), clock);
     }
 
     /** @throws CannotListenException if a port is in use that the promoted server would need */
-    public static StandbyPorts open(NodePlan plan, Supplier<Standby.Status> status, EpochClock clock) {
+    public static StandbyPorts open(NodePlan plan, Supplier<StandbyStatus> status, EpochClock clock) {
         var ports = new StandbyPorts(status, clock);
         try {
             ports.listen(plan);
@@ -340,12 +340,12 @@ public final class StandbyPorts implements AutoCloseable {
     }
 
     private FullHttpResponse response(String path) {
-        Standby.Status now = status.get();
+        StandbyStatus now = status.get();
         return switch (path) {
             case "/metrics" -> response(200, "text/plain; version=0.0.4", metrics(now));
             case "/health/live" -> health(200, "up", List.of(), List.of());
             case "/health/standby" ->
-                now.problems().isEmpty() && now.state().equals("following")
+                now.isHealthy()
                         ? health(200, "up", List.of(), List.of())
                         : health(503, "down", List.of(now.state()), now.problems());
             case "/health", "/health/ready", "/api/v1/health" -> health(503, "down", List.of(REASON), now.problems());
@@ -381,7 +381,7 @@ public final class StandbyPorts implements AutoCloseable {
                 JsonText.line(Map.of("status", status, "reasons", reasons, "problems", kinds)));
     }
 
-    private static String metrics(Standby.Status now) {
+    private static String metrics(StandbyStatus now) {
         return gauge(
                         "ternmq_standby_lag_seconds",
                         "Time since the standby last had everything of its source",

@@ -1,9 +1,10 @@
 package io.ternmq.contract.model;
 
 import io.ternmq.Credentials;
-import io.ternmq.backup.Feed;
-import io.ternmq.backup.Promotion;
-import io.ternmq.backup.Standby;
+import io.ternmq.backup.BackupStore;
+import io.ternmq.backup.standby.Feed;
+import io.ternmq.backup.standby.Promotion;
+import io.ternmq.backup.standby.Standby;
 import io.ternmq.contract.Link;
 import io.ternmq.fixtures.FreePorts;
 import io.ternmq.server.TernServer;
@@ -27,7 +28,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemEpochClock;
@@ -209,19 +212,29 @@ final class Server implements AutoCloseable {
         }
         var key = new SecretKeyFile(directory.resolve("access.key"));
         EpochClock clock = SystemEpochClock.INSTANCE;
-        try (Standby standby = Objects.requireNonNull(Standby.start(
-                directory,
-                Feed.ofStore(backups().toString(), "", clock),
+        var surroundings = new Standby.Surroundings(
                 EngineSettings.shard(settings()),
                 offered -> key.reload(),
+                catalog -> {},
+                Runnable::run,
                 clock,
-                SystemNanoClock.INSTANCE))) {
-            Awaitility.await()
-                    .atMost(Duration.ofMinutes(1))
-                    .until(standby::status, status -> status.state().equals("following"));
-            standby.promote(Promotion.Mode.PLANNED);
+                SystemNanoClock.INSTANCE);
+        Feed feed = Feed.ofStore(() -> BackupStore.of(backups().toString(), clock), "", clock);
+        try (Standby standby = Objects.requireNonNull(Standby.open(directory, feed, surroundings))) {
+            stepUntil(standby, () -> standby.status().isHealthy());
+            CompletableFuture<Promotion.Result> promotion = standby.promote(Promotion.Mode.PLANNED);
+            stepUntil(standby, promotion::isDone);
+            Promotion.Result unused = promotion.join();
         }
         restartIn(directory);
+    }
+
+    private static void stepUntil(Standby standby, BooleanSupplier condition) {
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> standby.step() >= 0 && condition.getAsBoolean());
     }
 
     /** Stops the server, and starts it on a directory, which may be the same. */

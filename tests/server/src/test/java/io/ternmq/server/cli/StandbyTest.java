@@ -14,7 +14,7 @@ import io.ternmq.Lease;
 import io.ternmq.Message;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
-import io.ternmq.backup.StandbyDirectory;
+import io.ternmq.backup.standby.StandbyDirectory;
 import io.ternmq.server.HttpApi;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
@@ -157,7 +157,7 @@ class StandbyTest {
     }
 
     @Test
-    void aSiteWhoseDiskWasRolledBackBeginsANewHistory() throws Exception {
+    void aStopUploadsEverythingAndADiskThatWasRolledBackBeginsANewHistory() throws Exception {
         Path snapshot = folder.resolve("snapshot");
         try (var second = standby("b")) {
             try (var first = ServerFixture.start(folder.resolve("a"), continuous())) {
@@ -169,7 +169,7 @@ class StandbyTest {
                 }
             }
             try (var first = ServerFixture.start(folder.resolve("a"), continuous())) {
-                awaitBody(second, first, "late");
+                Instant unused = send(first, "late"); // the server is still claiming its rounds when it is stopped
             }
 
             try (var rolledBack = ServerFixture.start(snapshot, continuous())) {

@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
  * The highest feature level that the standbys of one destination support.
  *
  * @param reportedMs the log time of the last report
+ * @param sinceMs the log time of the first report, which ranks the standbys; 0 if it is unknown
  */
-public record StandbyLevel(int level, String destination, long reportedMs) {
+public record StandbyLevel(int level, String destination, long reportedMs, long sinceMs) {
     /** By the destination's id. */
     public static final StateType<StandbyLevel> TYPE = StateType.of(StateKind.STANDBY_LEVEL, StandbyLevel.class);
 

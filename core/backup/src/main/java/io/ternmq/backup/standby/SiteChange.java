@@ -1,8 +1,17 @@
-package io.ternmq.backup;
+package io.ternmq.backup.standby;
 
 import io.ternmq.admin.BackupAdmin.Site;
-import io.ternmq.backup.StandbyDirectory.Phase;
+import io.ternmq.backup.BackupHistory;
+import io.ternmq.backup.Bounded;
+import io.ternmq.backup.CommitDecisions;
+import io.ternmq.backup.Fence;
+import io.ternmq.backup.Restore;
+import io.ternmq.backup.RestoredSettings;
+import io.ternmq.backup.RestoredTransactions;
+import io.ternmq.backup.SiteState;
+import io.ternmq.backup.standby.StandbyDirectory.Phase;
 import io.ternmq.log.DataFormat;
+import io.ternmq.protocol.file.AtomicFile;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.OfflineSettings;
 import io.ternmq.shard.PartitionEpochs;
@@ -15,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +57,7 @@ record SiteChange(StandbyDirectory directory, Restore.LogOpener opener) {
         switch (directory.phase()) {
             case ADOPTING -> adopt();
             case FOLLOWING -> directory.deleteOtherCopies();
-            case SWITCHING, FAILING_OVER -> promote(StandbyCopy.open(directory.copy(), opener));
+            case SWITCHING, FAILING_OVER -> finishPromotion(StandbyCopy.open(directory.copy(), opener));
             case MOVING -> directory.release();
         }
         return directory.exists();
@@ -124,8 +134,23 @@ record SiteChange(StandbyDirectory directory, Restore.LogOpener opener) {
                 leavesHistory ? ". 'tern standby tail' lists the messages that only it has" : "");
     }
 
-    /** Closes the copy, and turns it into the site that the directory's claim names. */
-    void promote(StandbyCopy copy) throws IOException {
+    /**
+     * Closes the copy, and turns it into the site that the directory's claim names.
+     *
+     * @param pendingFence what the promoted server must still deliver; null for nothing
+     */
+    void promote(StandbyCopy copy, boolean isPlanned, @Nullable Fence pendingFence) throws IOException {
+        try (copy) {
+            copy.completeTransactions();
+            if (pendingFence != null) {
+                AtomicFile.replace(directory.data().resolve(StandbyDirectory.PENDING_FENCE), pendingFence.text());
+            }
+            directory.enter(isPlanned ? Phase.SWITCHING : Phase.FAILING_OVER);
+            finishPromotion(copy);
+        }
+    }
+
+    private void finishPromotion(StandbyCopy copy) throws IOException {
         Fence claim = directory.claim();
         boolean isPlanned = directory.phase() == Phase.SWITCHING;
         try (copy) {

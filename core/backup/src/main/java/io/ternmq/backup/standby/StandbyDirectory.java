@@ -1,5 +1,10 @@
-package io.ternmq.backup;
+package io.ternmq.backup.standby;
 
+import io.ternmq.backup.BackupHistory;
+import io.ternmq.backup.CorruptFileException;
+import io.ternmq.backup.Fence;
+import io.ternmq.backup.Restore;
+import io.ternmq.backup.SiteState;
 import io.ternmq.log.DataFormat;
 import io.ternmq.protocol.file.AtomicFile;
 import io.ternmq.protocol.file.OwnerOnly;
@@ -14,6 +19,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data directory of a standby. Each change of its layout is first recorded as a {@link Phase}, and is repeated
@@ -155,10 +161,15 @@ public final class StandbyDirectory {
         }
     }
 
-    /** Returns the same claim for the same site, so that a repeated promotion recognizes its own fence. */
-    Fence claim(String site, BackupHistory history) throws IOException {
+    /**
+     * Returns the same claim for the same site, so that a repeated promotion recognizes its own fence.
+     *
+     * @param superseded the fence by which the site has replaced the copy's; null if it is the copy's
+     */
+    Fence claim(String site, BackupHistory history, @Nullable Fence superseded) throws IOException {
         if (!state.getProperty("claim", "").startsWith(site + " " + history.name() + " ")) {
-            BackupHistory next = history.onTimeline(history.timeline() + 1);
+            int taken = superseded == null ? 0 : BackupHistory.timelineOf(superseded.successorHistory());
+            BackupHistory next = history.onTimeline(Math.max(history.timeline(), taken) + 1);
             state.setProperty("restore-id", next.restoreId());
             save("claim", new Fence(site, history.name(), SiteState.newId(), next.name()).text());
         }
@@ -167,6 +178,15 @@ public final class StandbyDirectory {
 
     Fence claim() throws IOException {
         return Fence.parse(state.getProperty("claim", ""));
+    }
+
+    /** Returns the id of the site that the last promotion would have begun; empty for none. */
+    String claimedSuccessor() {
+        try {
+            return claim().successor();
+        } catch (IOException none) {
+            return "";
+        }
     }
 
     String claimedRestoreId() {

@@ -1,19 +1,31 @@
-package io.ternmq.backup;
+package io.ternmq.backup.standby;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.BackupAdmin.BackupSummary;
 import io.ternmq.admin.BackupAdmin.Site;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.backup.AccessKeyCopy;
+import io.ternmq.backup.BackupHistory;
+import io.ternmq.backup.BackupPacer;
+import io.ternmq.backup.BackupStore;
+import io.ternmq.backup.BackupWriter;
+import io.ternmq.backup.Fence;
+import io.ternmq.backup.NewestBackups;
+import io.ternmq.backup.Restore;
+import io.ternmq.backup.Round;
+import io.ternmq.backup.RoundReader;
+import io.ternmq.backup.SiteState;
+import io.ternmq.backup.SiteTiming;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +38,8 @@ final class SiteFeed extends Feed {
 
     private static final long CONFIRM_MS_MAX = TimeUnit.DAYS.toMillis(1);
 
+    private static final String DESTINATION = "standby ";
+
     private final String name;
     private final SiteAddress address;
     private final BackupPacer pacer;
@@ -34,7 +48,6 @@ final class SiteFeed extends Feed {
     private @Nullable Connection connection;
     private @Nullable RoundReader reader;
     private String destination = "";
-    private boolean isSettled;
     private boolean hasReachedEnd;
 
     private record Confirmation(long position, long timeMs) {}
@@ -52,7 +65,7 @@ final class SiteFeed extends Feed {
 
     @Override
     long pollMs() {
-        return ContinuousBackup.ROUND_MS;
+        return SiteTiming.ROUND_MS;
     }
 
     private ServerAdmin admin() {
@@ -62,9 +75,18 @@ final class SiteFeed extends Feed {
         return connection.admin();
     }
 
+    /** Returns the name under which the first site registers a standby. */
+    static String destination(String standby) {
+        return DESTINATION + standby;
+    }
+
+    static boolean isDestination(String name) {
+        return name.startsWith(DESTINATION);
+    }
+
     @Override
-    String history(String standby, String current) throws IOException {
-        destination = "standby " + standby;
+    Source survey(String standby, String current, String site) throws IOException {
+        destination = destination(standby);
         Site unused = admin().backups().follow(destination, FeatureLevel.NEWEST.number());
         String found = Objects.requireNonNull(admin().backups().status().history());
         // A site that has lost its disk must not replace the only copy of its data with an empty one.
@@ -75,7 +97,8 @@ final class SiteFeed extends Feed {
             throw new IOException(name + " has the history " + found + " (expected: " + current
                     + ", or a later one). Promote this standby, or empty its directory");
         }
-        return found;
+        // The site takes a backup on request, which is always new.
+        return new Source(found, new NewestBackups.Summary(SiteState.newId(), Long.MAX_VALUE, 0), null, "", 0);
     }
 
     @Override
@@ -89,12 +112,10 @@ final class SiteFeed extends Feed {
         if (reader == null) {
             reader = new RoundReader(history);
         }
-        Round round = reader.next(admin(), ends);
-        if (round.isEmpty() && isSettled && round.parts().size() == ends.size()) {
-            confirm(ends);
-            return null;
-        }
-        isSettled = round.isSettled();
+        RoundReader current = reader;
+        reader = null; // a reader that has failed is of no use
+        Round round = current.next(admin(), ends);
+        reader = current;
         hasReachedEnd = round.isComplete();
         return round;
     }
@@ -124,20 +145,20 @@ final class SiteFeed extends Feed {
     }
 
     @Override
-    Seed seed(String history, long afterMs, Path scratch) throws IOException {
+    Restore backup(Source source, Path scratch) throws IOException {
         for (int shard = 0; shard < admin().shards().size(); shard++) {
             copied(shard, 0); // or the seed could outlast the segments that follow it
         }
         confirmed.clear();
-        var store = new DirectoryStore(scratch);
+        BackupStore store = BackupStore.of(scratch.toString(), pacer::nowMs);
         BackupSummary backup = new BackupWriter(admin(), store, pacer, progress -> {})
                 .unrecorded()
                 .run(0)
                 .backup();
-        if (!history.equals(backup.history())) {
+        if (!source.history().equals(backup.history())) {
             throw new IOException(name + " has begun the history " + backup.history() + " meanwhile");
         }
-        return new Seed(store, backup.id());
+        return Restore.of(store, backup.id(), Restore.EVERYTHING);
     }
 
     @Override
@@ -146,12 +167,16 @@ final class SiteFeed extends Feed {
     }
 
     @Override
-    void reset() {
+    void rewind() {
+        reader = null;
+        hasReachedEnd = false;
+    }
+
+    @Override
+    void disconnect() {
         Optional.ofNullable(connection).ifPresent(Connection::close);
         connection = null;
-        reader = null;
-        isSettled = false;
-        hasReachedEnd = false;
+        rewind();
     }
 
     @Override
@@ -160,9 +185,9 @@ final class SiteFeed extends Feed {
     }
 
     @Override
-    String fence(Fence fence) {
+    Fence fence(Fence fence) {
         try (Connection site = address.open()) {
-            return fence.apply(site.admin());
+            return new Fence(fence.site(), fence.history(), fence.apply(site.admin()), fence.successorHistory());
         }
     }
 
@@ -172,7 +197,7 @@ final class SiteFeed extends Feed {
         return failure instanceof AdminException rejection
                 ? rejection.kind() == AdminException.Kind.UNAVAILABLE
                         || rejection.code().equals(SiteState.OTHER_SITE)
-                : failure instanceof TimeoutException || address.isUnreachable(failure);
+                : address.isUnreachable(failure);
     }
 
     @Override

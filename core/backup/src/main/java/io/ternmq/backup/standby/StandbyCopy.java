@@ -1,6 +1,14 @@
-package io.ternmq.backup;
+package io.ternmq.backup.standby;
 
 import io.ternmq.admin.BackupAdmin.Site;
+import io.ternmq.backup.BackupHistory;
+import io.ternmq.backup.CommitDecisions;
+import io.ternmq.backup.ConsistentCut;
+import io.ternmq.backup.CorruptFileException;
+import io.ternmq.backup.GapException;
+import io.ternmq.backup.Restore;
+import io.ternmq.backup.Round;
+import io.ternmq.backup.SiteState;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.entry.EntryLayout;
@@ -138,6 +146,10 @@ final class StandbyCopy implements AutoCloseable {
         if (!round.continues(ends)) {
             throw new GapException("the next round does not continue this standby's log");
         }
+        requireNoShorterLog(round);
+        if (round.isEmpty() && held.isEmpty() && round.parts().size() == logs.size()) {
+            return;
+        }
         if (round.parts().size() == 1 && logs.size() == 1 && held.isEmpty()) {
             append(0, round.parts().get(0), Long.MAX_VALUE);
             fsync();
@@ -156,18 +168,20 @@ final class StandbyCopy implements AutoCloseable {
         }
     }
 
-    private void hold(Path file, Round round) throws IOException {
-        held.add(file);
-        List<Round.Cursor> after = new ArrayList<>(ends);
-        for (int shard = 0; shard < round.parts().size(); shard++) {
-            Round.Cursor end = round.ends().get(shard);
-            if (shard == after.size()) {
-                after.add(end);
-            } else if (end.position() > after.get(shard).position()) {
-                after.set(shard, end);
+    /** A round without entries would hide that the first site has lost some, as after a rollback of its disk. */
+    private void requireNoShorterLog(Round round) throws GapException {
+        for (int shard = 0; shard < Math.min(logs.size(), round.parts().size()); shard++) {
+            Round.Part part = round.parts().get(shard);
+            CommitLog log = logs.get(shard).log();
+            if (part.cut() < log.endPosition() && part.timeMs() > log.lastTimeMs()) {
+                throw GapException.divergence("shard " + shard + " of the first site has a shorter log");
             }
         }
-        ends = List.copyOf(after);
+    }
+
+    private void hold(Path file, Round round) throws IOException {
+        held.add(file);
+        ends = round.endsAfter(ends);
         if (round.isComplete()) {
             while (logs.size() < round.parts().size()) {
                 addLog(round.parts().get(logs.size()).logId());

@@ -1,5 +1,9 @@
-package io.ternmq.backup;
+package io.ternmq.backup.standby;
 
+import io.ternmq.backup.BackupPacer;
+import io.ternmq.backup.Bounded;
+import io.ternmq.backup.Fence;
+import io.ternmq.backup.SiteTiming;
 import io.ternmq.log.DataFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +46,7 @@ public final class PendingFence implements AutoCloseable {
     private void run(Fence fence, Feed feed, Path file) {
         try {
             while (!deliver(fence, feed, file)) {
-                pacer.pause(ContinuousBackup.FENCE_POLL_MS);
+                pacer.pause(SiteTiming.FENCE_POLL_MS);
             }
         } catch (IOException stopped) {
             // The next start continues.
@@ -51,13 +55,13 @@ public final class PendingFence implements AutoCloseable {
 
     private static boolean deliver(Fence fence, Feed feed, Path file) {
         try {
-            String winner = feed.fence(fence);
+            String winner = feed.fence(fence).successor();
             if (winner.equals(fence.successor())) {
                 LOG.info("The fence has reached {}", feed.location());
             } else {
                 LOG.error("Another standby was promoted before this one. Stop one of the two sites");
                 if (!feed.isDirect()) { // this site's own continuous backup then fences it
-                    String unused = feed.fence(
+                    Fence unused = feed.fence(
                             new Fence(fence.successor(), fence.successorHistory(), winner, fence.successorHistory()));
                 }
             }

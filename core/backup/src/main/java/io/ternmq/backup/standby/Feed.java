@@ -1,9 +1,15 @@
-package io.ternmq.backup;
+package io.ternmq.backup.standby;
 
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.backup.BackupStore;
+import io.ternmq.backup.Fence;
+import io.ternmq.backup.NewestBackups;
+import io.ternmq.backup.Restore;
+import io.ternmq.backup.Round;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
@@ -24,12 +30,27 @@ public abstract sealed class Feed permits StoreFeed, SiteFeed {
         }
     }
 
-    /** The backup from which a new copy begins. */
-    record Seed(BackupStore store, String id) {}
+    /**
+     * What a source has now.
+     *
+     * @param history the name of the one to follow
+     * @param backup the newest of that history; null for none
+     * @param fence that of the copy's site, if the source is a store and has one
+     * @param laterHistory one that a restored or copied site has begun; empty for none
+     * @param laterMs the time of its newest backup, or 0
+     */
+    record Source(
+            String history,
+            NewestBackups.@Nullable Summary backup,
+            @Nullable Fence fence,
+            String laterHistory,
+            long laterMs) {
+        static final Source UNKNOWN = new Source("", null, null, "", 0);
+    }
 
     /** @param history the one to follow; empty if the store's histories all lead to one */
-    public static Feed ofStore(String destination, String history, EpochClock clock) {
-        return new StoreFeed(() -> BackupStore.of(destination, clock), history, clock);
+    public static Feed ofStore(Supplier<BackupStore> stores, String history, EpochClock clock) {
+        return new StoreFeed(stores, history, clock);
     }
 
     public static Feed ofSite(String name, SiteAddress address, long bytesPerSecond, EpochClock clock) {
@@ -42,11 +63,12 @@ public abstract sealed class Feed permits StoreFeed, SiteFeed {
     abstract long pollMs();
 
     /**
-     * Returns the name of the history to follow now, and tells the first site about this standby.
+     * Looks at the source, and tells the first site about this standby.
      *
-     * @param current that of the standby's copy; empty for none
+     * @param current the history of the standby's copy; empty for none
+     * @param site the id of the copy's site; empty for none
      */
-    abstract String history(String standby, String current) throws IOException;
+    abstract Source survey(String standby, String current, String site) throws IOException;
 
     /**
      * Returns the round that continues the logs, or null if there is none yet.
@@ -56,24 +78,31 @@ public abstract sealed class Feed permits StoreFeed, SiteFeed {
     abstract @Nullable Round next(String history, List<Round.Cursor> ends, boolean isThorough) throws IOException;
 
     /**
-     * @param afterMs the backup must be later than this log time of the metadata shard
+     * Returns the backup from which a new copy begins.
+     *
      * @param scratch a directory that the caller deletes afterwards
      */
-    abstract Seed seed(String history, long afterMs, Path scratch) throws IOException;
+    abstract Restore backup(Source source, Path scratch) throws IOException;
 
     /** Returns {@code access.key}; empty if the source does not have or give it. */
     abstract byte[] accessKey(String fingerprint) throws IOException;
 
-    /** Forgets connections and positions, after a failure. */
-    abstract void reset();
+    /** Forgets which rounds it has returned, because the copy lacks one of them. */
+    abstract void rewind();
 
-    /** Ends a long {@link #seed}. Thread-safe. */
-    abstract void stop();
+    /** Closes a connection, which the next call opens again. */
+    void disconnect() {}
 
-    /** Delivers the fence, and returns the successor that has won. Thread-safe. */
-    abstract String fence(Fence fence) throws IOException;
+    /** Ends a long {@link #backup}. Thread-safe. */
+    void stop() {}
 
-    /** Returns whether a failure of {@link #fence} is what a lost site looks like. Thread-safe. */
+    /** Keeps a promoted standby from counting as a standby of its own site. Thread-safe. */
+    void withdraw(String standby) throws IOException {}
+
+    /** Delivers the fence, and returns the one that has won. Thread-safe. */
+    abstract Fence fence(Fence fence) throws IOException;
+
+    /** Returns whether a failure is what a lost site looks like. Thread-safe. */
     abstract boolean meansLostSite(Throwable failure);
 
     /** Returns whether {@link #fence} reaches the site itself, which then is known to run. Thread-safe. */
