@@ -185,7 +185,12 @@ final class DirectoryStore implements BackupStore {
         }
     }
 
+    private static boolean isOtherThanFile(Path entry) {
+        return !Files.isRegularFile(entry) && Files.exists(entry);
+    }
+
     /** NFS remembers for up to a minute that a file is missing, unless the file's directory is opened. */
+    @SuppressWarnings("StreamResourceLeak") // the stream is closed at once
     private StorageFile openCurrent(String name) throws IOException {
         if (directory() instanceof DiskDirectory) {
             Files.newDirectoryStream(path).close();
@@ -209,7 +214,7 @@ final class DirectoryStore implements BackupStore {
         Map<String, Long> sizes = new HashMap<>();
         for (String name : names) {
             // Closing the lock's file would release the lock.
-            if (name.startsWith(prefix) && !name.startsWith(LOCK) && !Files.isDirectory(path.resolve(name))) {
+            if (name.startsWith(prefix) && !name.startsWith(LOCK) && !isOtherThanFile(path.resolve(name))) {
                 try (StorageFile file = directory().open(name, OpenMode.READ)) {
                     sizes.put(name, file.size());
                 } catch (NoSuchFileException pruned) {

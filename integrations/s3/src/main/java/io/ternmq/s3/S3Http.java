@@ -25,9 +25,12 @@ import java.util.stream.Collectors;
 final class S3Http {
     private static final int TRIES_MAX = 4;
     private static final long FIRST_RETRY_MS = 250;
-    private static final long FIRST_SILENCE_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long FIRST_SILENCE_MS = 2_000;
     private static final long BYTES_PER_SECOND_MIN = 4 * 1024;
     private static final long BYTES_PER_SECOND_MAX = 1024 * 1024;
+
+    /** Time is counted in waits of this length, so that a pause of this process does not count against the server. */
+    private static final long TICK_MS = 20;
 
     /** The time of a smaller upload says nothing about the link's speed. */
     private static final int MEASURED_BYTES_MIN = 64 * 1024;
@@ -91,18 +94,10 @@ final class S3Http {
                 TimeUnit.MILLISECONDS.sleep(pauseMs); // gives an overloaded server time
                 pauseMs = FIRST_RETRY_MS << (2 * tries);
                 HttpRequest request = attempt.build();
-                long sentBytes = request.bodyPublisher()
-                        .map(HttpRequest.BodyPublisher::contentLength)
-                        .orElse(0L);
                 HttpClient client = SharedClient.get();
-                long startNs = System.nanoTime();
                 try {
-                    Response response = sendOnce(client, request, sentBytes, bytesMax, FIRST_SILENCE_NS << tries);
+                    Response response = sendOnce(client, request, bytesMax, FIRST_SILENCE_MS << tries);
                     SharedClient.onResponse(client);
-                    if (response.isSuccess()) {
-                        long tookNs = Math.max(1, System.nanoTime() - startNs);
-                        expectSpeed(sentBytes, TimeUnit.SECONDS.toNanos(sentBytes) / tookNs / SLOWDOWN);
-                    }
                     if (!response.isTemporary()) {
                         return response;
                     }
@@ -110,10 +105,8 @@ final class S3Http {
                 } catch (ExecutionException e) {
                     problem = String.valueOf(e.getCause());
                 } catch (TimeoutException e) {
-                    problem = "no complete response within "
-                            + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs) + " s";
+                    problem = String.valueOf(e.getMessage());
                     pauseMs = 0;
-                    expectSpeed(sentBytes, bytesPerSecond / SLOWDOWN);
                     SharedClient.onTimeout(client);
                 }
             }
@@ -124,44 +117,50 @@ final class S3Http {
         throw new IOException(what + " failed: " + problem);
     }
 
-    private void expectSpeed(long sentBytes, long speed) {
-        if (sentBytes >= MEASURED_BYTES_MIN) {
-            bytesPerSecond = Math.max(BYTES_PER_SECOND_MIN, Math.min(BYTES_PER_SECOND_MAX, speed));
-        }
-    }
-
-    private Response sendOnce(HttpClient client, HttpRequest request, long sentBytes, int bytesMax, long silenceNs)
+    private Response sendOnce(HttpClient client, HttpRequest request, int bytesMax, long silenceMs)
             throws InterruptedException, ExecutionException, TimeoutException {
+        long sentBytes = request.bodyPublisher()
+                .map(HttpRequest.BodyPublisher::contentLength)
+                .orElse(0L);
         var body = new ByteArrayOutputStream();
-        var deadlineNs =
-                new AtomicLong(System.nanoTime() + silenceNs + TimeUnit.SECONDS.toNanos(sentBytes) / bytesPerSecond);
+        var leftMs = new AtomicLong(silenceMs + TimeUnit.SECONDS.toMillis(sentBytes) / bytesPerSecond);
         CompletableFuture<HttpResponse<Void>> pending = client.sendAsync(request, head -> {
-            deadlineNs.set(System.nanoTime() + silenceNs);
+            leftMs.set(silenceMs);
             return HttpResponse.BodySubscribers.ofByteArrayConsumer(part -> part.ifPresent(bytes -> {
                 if (bytes.length > bytesMax - body.size()) {
                     throw new IllegalStateException("a response of more than " + bytesMax + " bytes");
                 }
                 body.writeBytes(bytes);
                 // A few bytes earn only a little time, so that a trickle also times out.
-                long earnedNs = TimeUnit.SECONDS.toNanos(bytes.length) / BYTES_PER_SECOND_MIN;
-                deadlineNs.addAndGet(Math.min(earnedNs, System.nanoTime() + silenceNs - deadlineNs.get()));
+                long earnedMs = TimeUnit.SECONDS.toMillis(bytes.length) / BYTES_PER_SECOND_MIN;
+                leftMs.updateAndGet(left -> Math.min(silenceMs, left + earnedMs));
             }));
         });
         try {
-            while (true) {
+            for (long waitedMs = TICK_MS; ; waitedMs += TICK_MS) {
                 try {
-                    // Wakes up early, because the response's head can bring an upload's deadline forward.
-                    long waitNs = Math.min(silenceNs, deadlineNs.get() - System.nanoTime());
-                    HttpResponse<Void> response = pending.get(waitNs, TimeUnit.NANOSECONDS);
-                    return new Response(response.statusCode(), response.headers(), body);
-                } catch (TimeoutException e) {
-                    if (deadlineNs.get() - System.nanoTime() <= 0) {
-                        throw e;
+                    HttpResponse<Void> head = pending.get(TICK_MS, TimeUnit.MILLISECONDS);
+                    var response = new Response(head.statusCode(), head.headers(), body);
+                    if (response.isSuccess()) {
+                        expectSpeed(sentBytes, TimeUnit.SECONDS.toMillis(sentBytes) / waitedMs / SLOWDOWN);
+                    }
+                    return response;
+                } catch (TimeoutException tick) {
+                    if (leftMs.addAndGet(-TICK_MS) <= 0) {
+                        expectSpeed(sentBytes, bytesPerSecond / SLOWDOWN);
+                        throw new TimeoutException(
+                                "no complete response within " + TimeUnit.MILLISECONDS.toSeconds(waitedMs) + " s");
                     }
                 }
             }
         } finally {
             pending.cancel(true); // closes the connection of an unfinished request
+        }
+    }
+
+    private void expectSpeed(long sentBytes, long speed) {
+        if (sentBytes >= MEASURED_BYTES_MIN) {
+            bytesPerSecond = Math.max(BYTES_PER_SECOND_MIN, Math.min(BYTES_PER_SECOND_MAX, speed));
         }
     }
 }

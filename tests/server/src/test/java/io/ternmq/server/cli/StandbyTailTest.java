@@ -117,6 +117,7 @@ class StandbyTailTest {
                         .open()) {
                     billing.receive(1, HOUR).get(0).deadLetter();
                 }
+                tern.succeed("dlq retry billing --all");
                 awaitBody(cutOff, "fired on the old site");
             }
             assertThat(second.promote("")).isFalse();
@@ -136,7 +137,7 @@ class StandbyTailTest {
 
                 assertThat(old.run(append)).as(old.output()).isOne();
                 assertThat(old.output())
-                        .contains("\"kind\":\"dead-letter\"", "'closed' is not writable")
+                        .contains("\"kind\":\"dead-letter\"", "\"kind\":\"retry\"", "'closed' is not writable")
                         .contains("left out the delayed message both of 'jobs'")
                         .contains("has cancelled the delayed message cancelled of 'jobs'")
                         .containsOnlyOnce("has cancelled");
