@@ -1,13 +1,11 @@
 package io.ternmq.server.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.Message;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
-import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.TimerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.runtime.EngineMQ;
@@ -172,42 +170,49 @@ class StandbyTailTest {
                 .put("closed", new TopicAdmin.Change(null, null, null, null, isWritable, null));
     }
 
-    /** The second standby follows an earlier copy of the store, which has nothing of the first standby. */
+    /** The second standby follows an earlier copy of the store, so it branches off before the first one. */
     @Test
     void aStandbyThatWasPromotedAndLostHasATailForTheNextOne() throws Exception {
-        String history;
-        try (var lost = standby("b", "store")) {
+        try (var lost = new InProcessStandby(folder.resolve("b"), folder.resolve("store"))) {
             try (var first = ServerFixture.start(folder.resolve("a"), continuous("store"))) {
                 new ServerCommands(first.address()).succeed("pub orders --body shared");
                 awaitCopy(lost, first);
             }
-            Files.createDirectory(folder.resolve("earlier"));
-            try (Stream<Path> files = Files.list(folder.resolve("store"))) {
-                for (Path file : files.toList()) {
-                    Files.copy(file, folder.resolve("earlier").resolve(file.getFileName()));
-                }
-            }
+            copyToEarlierStore("");
             try (var first = ServerFixture.start(folder.resolve("a"), continuous("store"))) {
                 new ServerCommands(first.address()).succeed("pub orders --body between");
                 awaitCopy(lost, first);
             }
             assertThat(lost.promote("")).isFalse();
             new ServerCommands(lost.server().address()).succeed("pub orders --body own");
-            try (TernMQ mq = connect(lost.server())) {
-                BackupAdmin backups = EngineMQ.engineOf(mq).serverAdmin().backups();
-                history = backups.status().history();
-                String unused = backups.fence(requireNonNull(backups.site()).id(), "c".repeat(32));
+        }
+        copyToEarlierStore("fence-");
+        try (var next = standby("c", "earlier")) {
+            DocumentedCluster.patiently()
+                    .untilAsserted(() -> assertThat(next.run("promote --force"))
+                            .as(next.output())
+                            .isZero());
+            assertThat(bodies(next.server(), "orders")).containsExactly("shared");
+            try (var returned = standby("b", "earlier")) {
+                awaitCopy(returned, next.server());
+
+                assertThat(returned.run("tail --append --timeout 30 --connect "
+                                + next.server().address()))
+                        .as(returned.output())
+                        .isZero();
+                assertThat(bodies(next.server(), "orders")).containsExactlyInAnyOrder("shared", "between", "own");
             }
         }
-        try (var next = standby("c", "earlier")) {
-            next.awaitDataOf(Instant.EPOCH);
-            assertThat(next.promote("")).isFalse();
-            Path kept = Files.createDirectory(folder.resolve("b/diverged-" + history));
-            Files.move(folder.resolve("b/shard-0"), kept.resolve("shard-0"));
+    }
 
-            new ServerCommands(next.server().address()).succeed("standby tail --append --data " + folder.resolve("b"));
-
-            assertThat(bodies(next.server(), "orders")).containsExactlyInAnyOrder("shared", "between", "own");
+    private void copyToEarlierStore(String prefix) throws IOException {
+        Path earlier = Files.createDirectories(folder.resolve("earlier"));
+        try (Stream<Path> files = Files.list(folder.resolve("store"))) {
+            for (Path file : files.toList()) {
+                if (file.getFileName().toString().startsWith(prefix)) {
+                    Files.copy(file, earlier.resolve(file.getFileName()));
+                }
+            }
         }
     }
 }
