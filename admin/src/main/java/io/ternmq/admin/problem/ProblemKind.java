@@ -205,7 +205,7 @@ public enum ProblemKind {
     SITE_FENCED(
             Weight.CRITICAL,
             "backup",
-            "sends and offset commits are rejected",
+            "clients are sent away, and only administration is served",
             "point the clients to the other site, and restart this one with --standby"),
     STANDBY_BEHIND(
             Weight.CRITICAL,

@@ -9,6 +9,7 @@ import io.ternmq.admin.MonitorAdmin.Health;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.client.admin.Brokers;
 import io.ternmq.client.admin.RemotingAdmin;
+import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.oauth.BearerToken;
 import io.ternmq.client.offset.OffsetClient;
 import io.ternmq.client.route.NameServers;
@@ -19,7 +20,10 @@ import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.ConnectionLimits;
 import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
+import io.ternmq.client.wire.WireErrors;
 import io.ternmq.protocol.remoting.HostPort;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +50,7 @@ public final class CliConnection implements AutoCloseable {
 
     private final Options options;
     private final Connections connections;
+    private final NameServers nameServers;
     private final Brokers brokers;
     private final RouteCache routeCache;
     private final RemotingAdmin admin;
@@ -82,7 +87,7 @@ public final class CliConnection implements AutoCloseable {
     public CliConnection(Options options) {
         this.options = options;
         this.connections = new Connections(settings(options), options.nanoClock());
-        var nameServers = new NameServers(connections, options.nameServers());
+        this.nameServers = new NameServers(connections, options.nameServers());
         this.brokers = new Brokers(nameServers, connections, options.timeoutMs());
         this.routeCache = new RouteCache(
                 nameServers,
@@ -148,6 +153,19 @@ public final class CliConnection implements AutoCloseable {
         }
         return await(new Call(code, "send request " + code + " to " + broker, options.timeoutMs())
                 .expect(connections.to(address), response -> decoder.apply(response.body())));
+    }
+
+    /** Returns the status of the standby at this address, as a JSON object; empty if the server is not a standby. */
+    public Optional<JsonObject> standbyStatus() {
+        String what = "get the standby's status";
+        return await(nameServers.request(
+                () -> new Call(RequestCode.TERN_STANDBY_STATUS, what, options.timeoutMs()),
+                response -> switch (response.code()) {
+                    case ResponseCode.SUCCESS -> Optional.of(JsonObject.read(response.body()));
+                    // A standby asks for no login.
+                    case ResponseCode.REQUEST_CODE_NOT_SUPPORTED, ResponseCode.NO_PERMISSION -> Optional.empty();
+                    default -> throw WireErrors.rejected(what, response);
+                }));
     }
 
     public <T> T await(CompletableFuture<T> future) {

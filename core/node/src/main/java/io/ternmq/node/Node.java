@@ -43,6 +43,7 @@ public final class Node implements AutoCloseable {
     private final Readers readers;
     private final EpochClock clock;
     private final ProblemList problems;
+    private final SiteGate siteGate;
     private final Map<String, Class<?>> requestTypes = new ConcurrentHashMap<>();
     private final Map<Class<?>, PerShard<?>> receivers = new ConcurrentHashMap<>();
     private final List<Consumer<LocalShard>> leadListeners = new CopyOnWriteArrayList<>();
@@ -70,6 +71,7 @@ public final class Node implements AutoCloseable {
         this.readers = readers;
         this.clock = clock;
         this.problems = new ProblemList(clock::time, new ProblemLog());
+        this.siteGate = new SiteGate(router, internalCaller.callerLoop());
     }
 
     /** Returns a node with a single shard, which the given broker serves. */
@@ -88,6 +90,10 @@ public final class Node implements AutoCloseable {
 
     public ShardRouter router() {
         return router;
+    }
+
+    public SiteGate siteGate() {
+        return siteGate;
     }
 
     /** Returns the service that authenticates clients against the users stored in the metadata shard. */

@@ -16,7 +16,8 @@ public final class SiteFence extends OutcomeCommand<String> {
     public static final StateKey<String> KEY =
             StateType.of(StateKind.SITE_FENCE, String.class).key();
 
-    static final String REJECTION = "this site is fenced, because its standby was promoted; connect to the other site";
+    public static final String REJECTION =
+            "this site is fenced, because its standby was promoted; connect to the other site";
 
     private String successor;
 

@@ -129,7 +129,7 @@ final class ServerEngine implements Engine {
                                 .or(() -> OAuthSettings.source(settings.oauth(), options.credentials()))),
                 nanoClock);
         this.serverList = nameServers;
-        NameServers names = new NameServers(connections, nameServers);
+        NameServers names = NameServers.ofApplication(connections, nameServers);
         this.serverClock = new ServerClock(clock);
         this.routes = new RouteCache(names, connections, nanoClock, serverClock, timeoutMs);
         String clientId = options.instance().isEmpty() ? ClientIds.next() : options.instance();

@@ -25,6 +25,7 @@ import io.ternmq.grpc.tls.TlsOrPlain;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
+import io.ternmq.node.SiteGate;
 import io.ternmq.node.gateway.ShardDialer;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.protocol.limit.ClientThrottles;
@@ -85,6 +86,8 @@ public final class GrpcServer implements AutoCloseable {
     private final TlsOrPlain tls;
     private final ConnectionAttributes attributes = new ConnectionAttributes();
     private final Server server;
+    private final RateLimitedLog warnings;
+    private final Runnable endEviction;
     private boolean isStarted;
     private volatile @Nullable ServerChannel listener;
 
@@ -101,7 +104,7 @@ public final class GrpcServer implements AutoCloseable {
                 .within(node.memory().budget().outbound());
         this.settings = settings;
         this.node = node;
-        RateLimitedLog warnings = new RateLimitedLog(LOG, node.clock());
+        this.warnings = new RateLimitedLog(LOG, node.clock());
         this.clientErrorLogFilter = ClientErrorLogFilter.install(line -> warnings.warn("garbage", line));
         this.eventLoops = eventLoops;
         for (EventLoop loop : eventLoops.loops()) {
@@ -140,6 +143,7 @@ public final class GrpcServer implements AutoCloseable {
                 .keepAliveTimeout(PING_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .fallbackHandlerRegistry(new CurrentService())
                 .build();
+        this.endEviction = node.siteGate().onEviction(() -> connections.keySet().forEach(GrpcConnection::close));
     }
 
     /**
@@ -258,6 +262,7 @@ public final class GrpcServer implements AutoCloseable {
     /** Stops accepting connections, then closes all open ones. In-flight calls get no response. */
     @Override
     public void close() {
+        endEviction.run();
         server.shutdown();
         disconnectClients();
         server.shutdownNow();
@@ -279,7 +284,12 @@ public final class GrpcServer implements AutoCloseable {
         connections.put(connection, true);
         // set the rate again, in case it has just changed
         throttles.setSendRate(sendRate, node.clock().time());
-        if (!connectionLimit.admit(channel) || !isAccepting) {
+        if (node.siteGate().isClosed()) {
+            // An error could carry the reason, but a client tries its next address only if it cannot connect.
+            warnings.warn(
+                    "fenced", "Closed the gRPC connection from " + channel.remoteAddress() + ": " + SiteGate.REASON);
+            connection.close();
+        } else if (!connectionLimit.admit(channel) || !isAccepting) {
             connection.close();
         }
         channel.closeFuture().addListener(closed -> {

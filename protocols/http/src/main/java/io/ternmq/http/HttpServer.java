@@ -46,6 +46,7 @@ import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.messaging.FastPathContext;
 import io.ternmq.http.messaging.FastPathHandler;
+import io.ternmq.http.messaging.FencedOperations;
 import io.ternmq.http.messaging.NodeMessaging;
 import io.ternmq.http.messaging.ReceiveResource;
 import io.ternmq.http.messaging.SendResource;
@@ -270,8 +271,9 @@ public final class HttpServer implements AutoCloseable {
         List<String> shards = backend.admin().as(AdminCaller.OWNER).shards();
         List<Operation> all = new ArrayList<>();
         SendResource sends = new SendResource(backend.messaging(), backend.clock());
-        sends.operations().forEach(operation -> all.add(operation.perShard()));
-        new ReceiveResource(backend.messaging()).operations().forEach(operation -> all.add(operation.perShard()));
+        all.addAll(sends.operations());
+        all.addAll(new ReceiveResource(backend.messaging()).operations());
+        all.replaceAll(operation -> FencedOperations.guard(operation.perShard(), backend.messaging()));
         all.addAll(new HealthResource(() -> backend.admin().isReady() && !gate.isCatchingUp()).operations());
         all.addAll(new HostResource(settings.dataDirectory()).operations());
         all.addAll(new ServerResource(new Metrics(settings.identity().cluster(), shards), settings.identity())

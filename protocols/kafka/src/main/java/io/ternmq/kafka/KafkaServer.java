@@ -10,6 +10,7 @@ import io.ternmq.kafka.connection.KafkaLimits;
 import io.ternmq.kafka.connection.ListenerContext;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.node.Node;
+import io.ternmq.node.SiteGate;
 import io.ternmq.node.admin.AdminEntry;
 import io.ternmq.node.discovery.ListenerDirectory;
 import io.ternmq.node.discovery.NodeStorage;
@@ -47,6 +48,7 @@ public final class KafkaServer implements AutoCloseable {
     private final Map<EventLoop, CallerLoop> callerLoops = new HashMap<>();
     private final List<Channel> listeners = new CopyOnWriteArrayList<>();
     private final ChannelGroup connections;
+    private final Runnable endEviction;
 
     /**
      * The node's services.
@@ -82,6 +84,7 @@ public final class KafkaServer implements AutoCloseable {
                 settings.tls(), node::timeMs, TlsInitializer.OWN_THREAD, line -> shared.warn("plain text", line));
         this.connections = new DefaultChannelGroup(loops.group().next(), true);
         loops.loops().forEach(loop -> callerLoops.put(loop, new CallerLoop(loop, () -> {})));
+        this.endEviction = node.siteGate().onEviction(connections::close);
     }
 
     /**
@@ -125,6 +128,13 @@ public final class KafkaServer implements AutoCloseable {
     }
 
     private void accept(Channel channel, boolean isExternal) {
+        if (backend.messaging().node().siteGate().isClosed()) {
+            // Only errors that clients take as fatal could carry the reason.
+            context.warn(
+                    "fenced", "Closed the Kafka connection from " + channel.remoteAddress() + ": " + SiteGate.REASON);
+            channel.close();
+            return;
+        }
         if (!backend.isAvailable().getAsBoolean() || !context.connections().admit(channel)) {
             channel.close();
             return;
@@ -151,6 +161,7 @@ public final class KafkaServer implements AutoCloseable {
     /** Closes the ports and the connections. Clients repeat the requests that got no response. */
     @Override
     public void close() {
+        endEviction.run();
         listeners.forEach(listener -> listener.close().syncUninterruptibly());
         connections.close().awaitUninterruptibly();
         context.close();

@@ -26,6 +26,7 @@ import io.ternmq.mqtt.connection.PacketReader;
 import io.ternmq.mqtt.session.MqttSessions;
 import io.ternmq.mqtt.session.ParkedSummary;
 import io.ternmq.node.LocalShard;
+import io.ternmq.node.SiteGate;
 import io.ternmq.node.admin.local.ShardMqtt;
 import io.ternmq.node.gateway.Tunnels;
 import io.ternmq.node.messaging.Messaging;
@@ -72,6 +73,8 @@ public final class MqttServer implements AutoCloseable {
     private final EventLoop loop;
     private final TlsDetector tls;
     private final List<Channel> listeners = new CopyOnWriteArrayList<>();
+    private final RateLimitedLog warnings;
+    private final Runnable endEviction;
     private volatile @Nullable Leadership leadership;
     private volatile MqttConnectionLimits limits;
 
@@ -98,9 +101,10 @@ public final class MqttServer implements AutoCloseable {
         this.group = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("tern-mqtt"), handlers);
         this.loop = (EventLoop) group.iterator().next();
         EventLoops.sleepLonger(group);
-        RateLimitedLog warnings = new RateLimitedLog(LOG, node::timeMs);
+        this.warnings = new RateLimitedLog(LOG, node::timeMs);
         this.tls = new TlsDetector(
                 settings.tls(), node::timeMs, TlsInitializer.OWN_THREAD, line -> warnings.warn("plain text", line));
+        this.endEviction = node.siteGate().onEviction(() -> loop.execute(this::evictClients));
     }
 
     /**
@@ -151,9 +155,21 @@ public final class MqttServer implements AutoCloseable {
         }
     }
 
+    private void evictClients() {
+        Leadership current = leadership;
+        if (current != null && current.connections != null) {
+            current.connections.disconnectAll();
+        }
+    }
+
     private void initialize(Channel channel) {
         Leadership current = leadership;
         if (current == null) {
+            var unused = channel.close();
+        } else if (messaging.node().siteGate().isClosed()) {
+            // A CONNACK could carry the reason, but some clients stop for good if they get a rejection.
+            warnings.warn(
+                    "fenced", "Closed the MQTT connection from " + channel.remoteAddress() + ": " + SiteGate.REASON);
             var unused = channel.close();
         } else {
             PacketReader.addTo(channel, current.connections());
@@ -245,6 +261,7 @@ public final class MqttServer implements AutoCloseable {
 
     @Override
     public void close() {
+        endEviction.run();
         closeListeners();
         resign();
         group.shutdownGracefully(0, CLOSE_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();

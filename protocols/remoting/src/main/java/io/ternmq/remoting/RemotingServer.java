@@ -50,6 +50,7 @@ public final class RemotingServer implements AutoCloseable {
     private final RateLimitedLog warnings;
     private final TlsDetector tls;
     private final List<Channel> listeners = new CopyOnWriteArrayList<>();
+    private final Runnable endEviction;
     private int brokerPort;
 
     /** The state of each event loop while this node leads the shard; empty at other times. */
@@ -65,6 +66,7 @@ public final class RemotingServer implements AutoCloseable {
         this.warnings = log;
         this.tls = new TlsDetector(
                 settings.tls(), node::timeMs, TlsInitializer.OWN_THREAD, line -> log.warn("plain text", line));
+        this.endEviction = node.siteGate().onEviction(() -> contexts.values().forEach(LoopContext::evictClients));
     }
 
     /**
@@ -191,6 +193,7 @@ public final class RemotingServer implements AutoCloseable {
 
     @Override
     public void close() {
+        endEviction.run();
         listeners.forEach(listener -> listener.close().syncUninterruptibly());
         listeners.clear();
         resign();

@@ -1,5 +1,6 @@
 package io.ternmq.remoting;
 
+import io.ternmq.protocol.remoting.RequestCode;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -22,6 +23,7 @@ final class UnsupportedRequests {
                 904,
                 905,
                 906);
+        add(reasons, "this server is not a standby", RequestCode.TERN_STANDBY_STATUS);
         add(reasons, "it is a server-to-client request", 39, 40, 220, 221, 326);
         add(reasons, "use requests 14 and 30 to query offsets", 13);
         add(reasons, "client settings are managed by the client", 47);

@@ -25,14 +25,10 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
-import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
-import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
-import io.netty.handler.codec.http2.Http2Headers;
-import io.netty.handler.codec.http2.Http2HeadersFrame;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.backup.standby.StandbyStatus;
+import io.ternmq.cli.terminal.Fields;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.kafka.KafkaSettings;
 import io.ternmq.kafka.api.ApiVersionsApi;
@@ -43,9 +39,11 @@ import io.ternmq.kafka.codec.WireOutput;
 import io.ternmq.mqtt.MqttSettings;
 import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.net.CannotListenException;
+import io.ternmq.protocol.remoting.OtherSite;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RemotingFrameDecoder;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
+import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.RemotingSettings;
 import io.ternmq.remoting.connection.RemotingLimits;
@@ -58,9 +56,12 @@ import io.ternmq.tls.TlsInitializer;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -71,7 +72,7 @@ import org.agrona.concurrent.EpochClock;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ports of a standby. They serve its health and metrics, and reject everything else with the reason. Each response
+ * The ports of a standby. They serve its status and metrics, and reject everything else with the reason. Each response
  * ends the connection, so that a client tries its next address. Nothing here can reach the data, so nothing needs a
  * login.
  */
@@ -80,7 +81,9 @@ public final class StandbyPorts implements AutoCloseable {
     public static final String REASON =
             "this server is a standby; connect to the first site, or run 'tern standby promote' here";
 
-    private static final int CONNECTIONS_MAX = 256;
+    /** For HTTP, and again for all other ports together. One more connection closes the oldest. */
+    private static final int CONNECTIONS_MAX = 128;
+
     private static final int CONNECTION_SECONDS_MAX = 10;
     /** Limits what all connections together can make the standby buffer. */
     private static final int REQUEST_BYTES_MAX = 64 * 1024;
@@ -88,7 +91,6 @@ public final class StandbyPorts implements AutoCloseable {
     private static final int MQTT_3_UNAVAILABLE = 3;
     private static final int MQTT_5_UNAVAILABLE = 0x88;
     private static final int MQTT_REASON_STRING = 0x1F;
-    private static final String GRPC_UNAVAILABLE = "14";
 
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("tern-standby-ports", true), NioIoHandler.newFactory());
@@ -96,7 +98,10 @@ public final class StandbyPorts implements AutoCloseable {
     private final EpochClock clock;
     private final RateLimitedLog warnings;
 
-    private int connectionCount;
+    /** Oldest first. HTTP has its own, so that a crowd of reconnecting clients cannot displace a health check. */
+    private final Set<Channel> httpConnections = new LinkedHashSet<>();
+
+    private final Set<Channel> otherConnections = new LinkedHashSet<>();
     private int httpPort;
 
     private StandbyPorts(Supplier<StandbyStatus> status, EpochClock clock) {
@@ -121,42 +126,30 @@ public final class StandbyPorts implements AutoCloseable {
         ShardPlan shard = plan.firstShard();
         RemotingSettings remoting = shard.remoting();
         for (int port : new TreeSet<>(List.of(remoting.nameServerPort(), remoting.brokerPort()))) {
-            int unused = bind(remoting.host(), port, false, remoting.tls(), List.of(), StandbyPorts::serveRemoting);
+            bind(remoting.host(), port, false, remoting.tls(), this::serveRemoting);
         }
         if (shard.isGrpcEnabled()) {
-            int unused = bind(
-                    remoting.host(),
-                    shard.grpc().port(),
-                    false,
-                    shard.grpc().tls(),
-                    List.of("h2"),
-                    StandbyPorts::serveGrpc);
+            bind(remoting.host(), shard.grpc().port(), false, shard.grpc().tls(), this::serveGrpc);
         }
         MqttSettings mqtt = shard.mqtt();
         if (mqtt != null) {
             mqtt.ports()
-                    .forEach(port -> bind(
-                            remoting.host(),
-                            port,
-                            true,
-                            mqtt.tls(),
-                            List.of(),
-                            line -> line.addLast(new MqttRejection())));
+                    .forEach(port ->
+                            bind(remoting.host(), port, true, mqtt.tls(), line -> line.addLast(new MqttRejection())));
         }
         KafkaSettings kafka = plan.kafka();
         if (kafka != null) {
-            int unused = bind(kafka.host(), kafka.port(), kafka.isOptional(), kafka.tls(), List.of(), this::serveKafka);
+            bind(kafka.host(), kafka.port(), kafka.isOptional(), kafka.tls(), this::serveKafka);
             KafkaSettings.External external = kafka.external();
             if (external != null) {
-                unused = bind(
-                        kafka.host(), external.port(), external.isOptional(), kafka.tls(), List.of(), this::serveKafka);
+                bind(kafka.host(), external.port(), external.isOptional(), kafka.tls(), this::serveKafka);
             }
         }
         HttpPlan http = plan.http();
         if (http != null) {
             for (int port : http.ports().ports()) {
-                int bound =
-                        bind(http.host(), port, http.ports().allowsFallback(), http.tls(), List.of(), this::serveHttp);
+                int bound = bind(
+                        http.host(), port, http.ports().allowsFallback(), http.tls(), this::serveHttp, httpConnections);
                 httpPort = httpPort == 0 ? bound : httpPort;
             }
         }
@@ -167,21 +160,25 @@ public final class StandbyPorts implements AutoCloseable {
         return httpPort;
     }
 
+    private void bind(String host, int port, boolean mayFallBack, ServerTls tls, Consumer<ChannelPipeline> protocol) {
+        int unused = bind(host, port, mayFallBack, tls, protocol, otherConnections);
+    }
+
     private int bind(
             String host,
             int port,
             boolean mayFallBack,
             ServerTls tls,
-            List<String> alpn,
-            Consumer<ChannelPipeline> protocol) {
-        var detector = new TlsDetector(tls, alpn, clock::time, TlsInitializer.OWN_THREAD, rejection -> {});
+            Consumer<ChannelPipeline> protocol,
+            Set<Channel> pool) {
+        var detector = new TlsDetector(tls, clock::time, TlsInitializer.OWN_THREAD, rejection -> {});
         ChannelFuture bound = new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        admit(channel, detector, protocol);
+                        admit(channel, detector, protocol, pool);
                     }
                 })
                 .bind(host, port)
@@ -189,21 +186,22 @@ public final class StandbyPorts implements AutoCloseable {
         if (bound.isSuccess()) {
             return ((InetSocketAddress) bound.channel().localAddress()).getPort();
         } else if (mayFallBack) {
-            return bind(host, 0, false, tls, alpn, protocol);
+            return bind(host, 0, false, tls, protocol, pool);
         }
         throw new CannotListenException(host, port, bound.cause());
     }
 
-    private void admit(Channel channel, TlsDetector detector, Consumer<ChannelPipeline> protocol) {
-        if (connectionCount >= CONNECTIONS_MAX) {
-            channel.close();
-            return;
+    private void admit(Channel channel, TlsDetector detector, Consumer<ChannelPipeline> protocol, Set<Channel> pool) {
+        if (pool.size() >= CONNECTIONS_MAX) {
+            Channel oldest = pool.iterator().next();
+            pool.remove(oldest);
+            oldest.close();
         }
-        connectionCount++;
+        pool.add(channel);
         Future<?> deadline =
                 channel.eventLoop().schedule(() -> channel.close(), CONNECTION_SECONDS_MAX, TimeUnit.SECONDS);
         channel.closeFuture().addListener(closed -> {
-            connectionCount--;
+            pool.remove(channel);
             deadline.cancel(false);
         });
         boolean isLoopback = channel.remoteAddress() instanceof InetSocketAddress from
@@ -244,31 +242,33 @@ public final class StandbyPorts implements AutoCloseable {
         context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
     }
 
-    private static void serveRemoting(ChannelPipeline pipeline) {
+    private void serveRemoting(ChannelPipeline pipeline) {
         on(pipeline.addLast(new RemotingFrameDecoder(RemotingLimits.DEFAULT.wire())), (context, message) -> {
             if (message instanceof RemotingFrame request) {
                 ByteBuf response = context.alloc().buffer();
-                new RemotingFrameEncoder()
-                        .beginResponse(request.format(), request.opaque(), ResponseCode.SERVICE_NOT_AVAILABLE, REASON)
-                        .end(response, 0);
+                var encoder = new RemotingFrameEncoder();
+                if (request.code() == RequestCode.TERN_STANDBY_STATUS) {
+                    byte[] body = publicStatus(status.get()).getBytes(StandardCharsets.UTF_8);
+                    encoder.beginResponse(request.format(), request.opaque(), ResponseCode.SUCCESS, null)
+                            .end(response, body.length);
+                    response.writeBytes(body);
+                } else {
+                    encoder.beginResponse(
+                                    request.format(), request.opaque(), ResponseCode.SERVICE_NOT_AVAILABLE, REASON)
+                            .field(OtherSite.SENT_AWAY, true)
+                            .end(response, 0);
+                }
                 request.release();
                 respond(context, response);
             }
         });
     }
 
-    private static void serveGrpc(ChannelPipeline pipeline) {
-        on(pipeline.addLast(Http2FrameCodecBuilder.forServer().build()), (context, message) -> {
-            if (message instanceof Http2HeadersFrame request) {
-                Http2Headers trailers = new DefaultHttp2Headers()
-                        .status("200")
-                        .set("content-type", "application/grpc")
-                        .set("grpc-status", GRPC_UNAVAILABLE)
-                        .set("grpc-message", REASON);
-                context.writeAndFlush(new DefaultHttp2HeadersFrame(trailers, true).stream(request.stream()))
-                        .addListener(written -> context.channel().close());
-            }
-        });
+    /** An error could carry the reason, but a client tries its next address only if it cannot connect. */
+    private void serveGrpc(ChannelPipeline pipeline) {
+        warnings.warn(
+                "grpc", "Closed the gRPC connection from " + pipeline.channel().remoteAddress() + ": " + REASON);
+        pipeline.close();
     }
 
     /**
@@ -344,6 +344,7 @@ public final class StandbyPorts implements AutoCloseable {
         return switch (path) {
             case "/metrics" -> response(200, "text/plain; version=0.0.4", metrics(now));
             case "/health/live" -> health(200, "up", List.of(), List.of());
+            case "/api/v1/standby" -> response(200, "application/json", publicStatus(now));
             case "/health/standby" ->
                 now.isHealthy()
                         ? health(200, "up", List.of(), List.of())
@@ -365,20 +366,32 @@ public final class StandbyPorts implements AutoCloseable {
         };
     }
 
-    /** A problem's detail can name the bucket, so only {@code tern standby status} and the log show it. */
+    /** Leaves out the source, which names the bucket or the first site. */
+    private static String publicStatus(StandbyStatus now) {
+        return JsonText.line(Fields.of(
+                "state", now.state(),
+                "dataTime", now.dataTimeMs() == 0 ? "" : Instant.ofEpochMilli(now.dataTimeMs()),
+                "lagMs", now.lagMs(),
+                "problems", kinds(now.problems())));
+    }
+
     private static FullHttpResponse health(
             int code, String status, List<String> reasons, List<HealthProblem> problems) {
-        List<Map<String, Object>> kinds = problems.stream()
+        return response(
+                code,
+                "application/json",
+                JsonText.line(Map.of("status", status, "reasons", reasons, "problems", kinds(problems))));
+    }
+
+    /** A problem's detail can name the bucket, so only the log and the command on the standby's machine show it. */
+    private static List<Map<String, Object>> kinds(List<HealthProblem> problems) {
+        return problems.stream()
                 .map(problem -> Map.<String, Object>of(
                         "kind",
                         problem.kind(),
                         "severity",
                         problem.severity().name().toLowerCase(Locale.ROOT)))
                 .toList();
-        return response(
-                code,
-                "application/json",
-                JsonText.line(Map.of("status", status, "reasons", reasons, "problems", kinds)));
     }
 
     private static String metrics(StandbyStatus now) {

@@ -47,7 +47,7 @@ export default {
   'backup-failed': ['备份失败', '恢复时会丢失上次成功备份之后的所有数据', ''],
   'backup-overdue': ['备份逾期', '恢复时会丢失上次备份之后的所有数据', '运行 tern backup，并检查 backup.interval'],
   'backup-behind': ['持续备份落后', '备用站点或恢复将缺少此后的所有数据', '修复 backup.destination；持续备份会自动继续'],
-  'site-fenced': ['站点已被隔离', '发送和位点提交被拒绝', '将客户端指向另一站点，并以 --standby 重启本站点'],
+  'site-fenced': ['站点已被隔离', '客户端被断开，仅提供管理功能', '将客户端指向另一站点，并以 --standby 重启本站点'],
   'standby-behind': ['备用站点落后', '提升时会丢失此后的所有数据', '排除原因；备用站点会自动继续'],
   'no-backup': ['没有备份', '磁盘损坏或误删之后无法恢复', '设置 backup.destination 和 backup.interval，或运行 tern backup DEST'],
   'alerts-silenced': ['所有告警都已静默', '任何问题都不会通知到渠道', ''],

@@ -145,5 +145,8 @@ public final class RequestCode {
     /** Sends or cancels a keyed job. It is no ordinary send, so that other servers cannot ignore the key. */
     public static final int TERN_JOB = 910_005;
 
+    /** Asks a standby how current it is; it needs no login. */
+    public static final int TERN_STANDBY_STATUS = 910_006;
+
     private RequestCode() {}
 }

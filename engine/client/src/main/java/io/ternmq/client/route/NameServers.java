@@ -7,16 +7,18 @@ import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.protocol.remoting.HostPort;
+import io.ternmq.protocol.remoting.OtherSite;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to the name servers. If a server does not respond, the request fails over to the next server, which
- * is then used for later requests too. Thread-safe.
+ * Sends requests to the name servers. If a server does not respond, is a standby or is fenced, the request fails over
+ * to the next server, which is then used for later requests too. Thread-safe.
  */
 public final class NameServers {
     /** After this time without a connection, the next server is asked too. */
@@ -26,12 +28,23 @@ public final class NameServers {
 
     private final Connections connections;
     private final ServerList servers;
+    private final boolean isApplication;
     private volatile int current;
 
     /** @param servers the addresses; the caller remains responsible for closing the list */
     public NameServers(Connections connections, ServerList servers) {
+        this(connections, servers, false);
+    }
+
+    private NameServers(Connections connections, ServerList servers, boolean isApplication) {
         this.connections = connections;
         this.servers = servers;
+        this.isApplication = isApplication;
+    }
+
+    /** Returns name servers that never administer a fenced site, whose topics and groups are out of date. */
+    public static NameServers ofApplication(Connections connections, ServerList servers) {
+        return new NameServers(connections, servers, true);
     }
 
     public NameServers(Connections connections, List<HostPort> addresses) {
@@ -99,13 +112,31 @@ public final class NameServers {
             current = index;
             try {
                 ServerConnection connection = connections.to(addresses.get(index));
-                CompletableFuture<?> unused = newCall.get()
-                        .to(connection, reader)
-                        .whenComplete((response, failure) -> onEnd(attempt, response, failure));
+                ask(attempt, connection, 1);
                 watch(attempt, connection);
             } catch (ClosedException closed) {
                 result.completeExceptionally(closed);
             }
+        }
+
+        /** Repeats the request if it is sent away, because the name's next address may be the other site's. */
+        private void ask(int attempt, ServerConnection connection, int tries) {
+            Call call = isApplication ? newCall.get().field(OtherSite.OF_APPLICATION, true) : newCall.get();
+            var isSentAway = new AtomicBoolean();
+            CompletableFuture<?> unused = call.to(connection, response -> {
+                        if (OtherSite.isSentAway(response)) {
+                            isSentAway.set(true);
+                            throw WireErrors.rejected(call.what(), response);
+                        }
+                        return reader.read(response);
+                    })
+                    .whenComplete((response, failure) -> {
+                        if (isSentAway.get() && tries < connection.addressCount()) {
+                            ask(attempt, connection, tries + 1);
+                        } else {
+                            onEnd(attempt, response, failure);
+                        }
+                    });
         }
 
         private void onEnd(int attempt, T response, @Nullable Throwable failure) {

@@ -51,6 +51,10 @@ public final class Call {
         T read(RemotingFrame response);
     }
 
+    public String what() {
+        return what;
+    }
+
     public Call field(String name, String value) {
         fields.put(name, value);
         return this;

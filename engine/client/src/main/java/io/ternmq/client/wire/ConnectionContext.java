@@ -13,14 +13,15 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.ternmq.Credentials;
 import io.ternmq.client.oauth.TokenRenewal;
 import io.ternmq.engine.Wakeups;
-import io.ternmq.protocol.net.BackgroundResolver;
 import io.ternmq.protocol.net.HostResolver;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RemotingFrameDecoder;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +40,9 @@ final class ConnectionContext {
     /** Allows reads of up to 1 MiB. With Netty's default of 64 KiB, a large response would be copied many times. */
     private static final RecvByteBufAllocator READ_SIZES = new AdaptiveRecvByteBufAllocator(64, 2 * 1024, 1024 * 1024);
 
+    /** Long enough for TCP to repeat a lost SYN once. */
+    private static final int ADDRESS_TIMEOUT_MS_MIN = 1_500;
+
     private final Transport transport;
     private final ConnectionSettings settings;
     private final Optional<ClientTls> tls;
@@ -46,7 +50,6 @@ final class ConnectionContext {
     private final NanoClock clock;
     private final long startNs;
     private final HostResolver names = new HostResolver();
-    private final BackgroundResolver resolver = new BackgroundResolver(names);
     private final PushDispatcher pushDispatcher = new PushDispatcher();
     private final Wakeups wakeups = new Wakeups();
     private final List<ConnectionListener> listeners = new CopyOnWriteArrayList<>();
@@ -108,18 +111,25 @@ final class ConnectionContext {
                 allocator(), credentials.map(RequestSigner::new).orElse(null), tokens.orElse(null));
     }
 
+    /** Looks the name up again, off the event loop. */
+    CompletableFuture<List<InetAddress>> resolve(String host) {
+        return names.resolve(host);
+    }
+
+    /** @param addressCount how many addresses of the host share the connect timeout */
     @SuppressWarnings("deprecation") // Netty 4.1 has only this name for the option
-    Bootstrap bootstrap(EventLoop loop, ConnectionHandler handler, HostPort address) {
+    Bootstrap bootstrap(EventLoop loop, ConnectionHandler handler, HostPort address, int addressCount) {
+        int totalMs = limits().connectTimeoutMs();
+        int timeoutMs = Math.min(totalMs, Math.max(ADDRESS_TIMEOUT_MS_MIN, totalMs / addressCount));
         return new Bootstrap()
                 .group(loop)
                 .channel(transport.channelType())
-                .resolver(resolver)
                 .option(ChannelOption.ALLOCATOR, transport.allocator())
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                 .option(ChannelOption.RCVBUF_ALLOCATOR, READ_SIZES)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, limits().connectTimeoutMs())
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMs)
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
@@ -139,7 +149,6 @@ final class ConnectionContext {
     }
 
     void close() {
-        resolver.close();
         names.close();
         tokens.ifPresent(TokenRenewal::close);
     }

@@ -13,8 +13,10 @@ import io.ternmq.BusyException;
 import io.ternmq.ClosedException;
 import io.ternmq.TernMQException;
 import io.ternmq.protocol.remoting.HostPort;
+import io.ternmq.protocol.remoting.OtherSite;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
+import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -34,7 +36,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The connection to one server. It connects on first use and reconnects after a loss. A request that is submitted
- * during the reconnect back-off waits for the next connection attempt, and fails if that attempt fails.
+ * during the reconnect back-off waits for the next connection attempt, and fails if that attempt fails. Each attempt
+ * looks the host's name up again, and tries all its addresses.
  *
  * <p>The event loop writes all queued requests together and batches them where possible. Under load many requests
  * therefore share a frame and a system call, while a lone request is sent immediately.
@@ -92,6 +95,14 @@ public final class ServerConnection {
     private boolean ending;
     private int batchCodecs;
     private @Nullable Channel channel;
+    private final HostAddresses hostAddresses = new HostAddresses();
+    /** The addresses that the latest attempt has not given up. The first is the one in use. */
+    private final Queue<InetAddress> candidates = new ArrayDeque<>();
+
+    private volatile int addressCount = 1;
+    /** Whether the server is a standby or is fenced. Further requests then wait for the next connection. */
+    private boolean isSentAway;
+
     private volatile boolean connecting;
     private volatile long connectingSinceMs;
     private long backOffMs;
@@ -196,9 +207,9 @@ public final class ServerConnection {
     private void drain() {
         drainScheduled.set(false);
         Channel open = channel;
-        if (open != null) {
+        if (open != null && !isSentAway) {
             writeOutbox(open);
-        } else if (hasPendingWrites()) {
+        } else if (open == null && hasPendingWrites()) {
             connectSoon();
         }
         finishIfIdle();
@@ -349,7 +360,7 @@ public final class ServerConnection {
     /** Writes the batches that were held back, if the in-flight limits now allow it. */
     private void flushBatches() {
         Channel open = channel;
-        if (open != null && !batches.isEmpty()) {
+        if (open != null && !isSentAway && !batches.isEmpty()) {
             writeBatches(open, context.nowMs());
             flush(open);
         }
@@ -408,6 +419,10 @@ public final class ServerConnection {
             context.wakeups().batch(this::dispatchResponses);
             finishIfIdle();
         }
+        Channel open = channel;
+        if (isSentAway && open != null && inFlightRequests.hasOnlyLongPolls()) {
+            ChannelFuture unused = open.close();
+        }
     }
 
     private void dispatchResponses() {
@@ -445,13 +460,43 @@ public final class ServerConnection {
         if (closed && !hasPendingWrites()) {
             return;
         }
-        Bootstrap bootstrap = context.bootstrap(loop, new ConnectionHandler(this), address);
-        ChannelFuture attempt = bootstrap.connect(address.host(), address.port());
+        CompletableFuture<?> unused = context.resolve(address.host())
+                .whenComplete((found, failure) -> context.execute(loop, () -> onResolved(found, failure), () -> {}));
+    }
+
+    private void onResolved(List<InetAddress> found, @Nullable Throwable failure) {
+        if (failure != null) {
+            connectFailed(failure);
+            return;
+        }
+        addressCount = found.size();
+        candidates.clear();
+        candidates.addAll(hostAddresses.inOrder(found));
+        dial();
+    }
+
+    private void dial() {
+        Bootstrap bootstrap = context.bootstrap(loop, new ConnectionHandler(this), address, addressCount);
+        ChannelFuture attempt = bootstrap.connect(candidates.element(), address.port());
         attempt.addListener(done -> {
             if (!done.isSuccess()) {
-                connectFailed(done.cause());
+                dialFailed(done.cause());
             }
         });
+    }
+
+    private void dialFailed(@Nullable Throwable cause) {
+        hostAddresses.onFailed(candidates.remove());
+        if (candidates.isEmpty()) {
+            connectFailed(cause);
+        } else {
+            dial();
+        }
+    }
+
+    /** Returns how many addresses the host's name had at its latest lookup. Callable from any thread. */
+    public int addressCount() {
+        return addressCount;
     }
 
     /**
@@ -467,7 +512,7 @@ public final class ServerConnection {
         return connecting ? context.nowMs() - connectingSinceMs : 0;
     }
 
-    void connectFailed(@Nullable Throwable cause) {
+    private void connectFailed(@Nullable Throwable cause) {
         broken = true;
         connecting = false;
         backOffMs = Math.min(
@@ -492,12 +537,16 @@ public final class ServerConnection {
 
     void disconnected(Channel gone, @Nullable Throwable cause) {
         if (connecting && channel == null) {
-            connectFailed(cause);
+            dialFailed(cause);
             return;
         }
         if (channel != gone) {
             return;
         }
+        if (isSentAway || unresponsive) {
+            hostAddresses.onFailed(candidates.element());
+        }
+        isSentAway = false;
         channel = null;
         broken = true;
         stalledSinceMs = NOT_STALLED;
@@ -520,6 +569,9 @@ public final class ServerConnection {
         if (frame.isResponse()) {
             if (frame.code() == ResponseCode.NO_PERMISSION) {
                 context.onForbidden(frame.remark());
+            } else if (OtherSite.isSentAway(frame)) {
+                isSentAway = true;
+                closeReason = "is not the serving site: " + frame.remark();
             }
             queueResponse(frame);
             return;

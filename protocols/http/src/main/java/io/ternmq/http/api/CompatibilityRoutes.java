@@ -81,11 +81,11 @@ public final class CompatibilityRoutes {
                         .with(TOPIC)
                         .returnsFirst(MessageJson.class, CompatibilityRoutes::messages)
                         .perShard(),
-                Operation.post("/pub", "Sends a message, as GoMQ does.")
+                sends.guard(Operation.post("/pub", "Sends a message, as GoMQ does.")
                         .accepts(PubBody.class)
                         .requires(RequiredRole.LOGIN)
                         .responds(SendResource.Receipt.class, this::publish)
-                        .perShard());
+                        .perShard()));
     }
 
     private static Page<TopicView> topics(HttpCall call, AdminAreas admin) {

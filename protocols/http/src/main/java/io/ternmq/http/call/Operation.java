@@ -54,6 +54,21 @@ public record Operation(
                 method, path, summary, all, body, acceptsRawBody, requiredRole, isAudited, true, response, handler);
     }
 
+    public Operation withHandler(Consumer<HttpCall> other) {
+        return new Operation(
+                method,
+                path,
+                summary,
+                parameters,
+                body,
+                acceptsRawBody,
+                requiredRole,
+                isAudited,
+                isPerShard,
+                response,
+                other);
+    }
+
     public static Builder get(String path, String summary) {
         return new Builder(HttpMethod.GET, path, summary);
     }

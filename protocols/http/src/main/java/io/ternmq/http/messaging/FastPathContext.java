@@ -62,7 +62,8 @@ public final class FastPathContext {
      */
     @Nullable
     Principal authenticate(Caller client, FastPathHeaders headers) {
-        if (!crossSiteFilter.allowsHost(headers.host())) {
+        if (!crossSiteFilter.allowsHost(headers.host())
+                || messaging.node().siteGate().isClosed()) {
             return null;
         }
         try {

@@ -3,6 +3,7 @@ package io.ternmq.http.messaging;
 import io.ternmq.admin.MessageView;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.node.Caller;
+import io.ternmq.node.SiteGate;
 import io.ternmq.node.messaging.PollingMember;
 import io.ternmq.node.messaging.Send;
 import io.ternmq.node.messaging.Sent;
@@ -33,6 +34,11 @@ public interface HttpMessaging {
     /** Returns false while a retry may reach a node of 0.4, whose request ids are the same for all users. */
     default boolean hasRequestIdsPerUser() {
         return true;
+    }
+
+    /** Returns null for a queue that cannot have a standby. */
+    default @Nullable SiteGate siteGate() {
+        return null;
     }
 
     void send(Caller caller, Send send, Callback<Sent> callback);

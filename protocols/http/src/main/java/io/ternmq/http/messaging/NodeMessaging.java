@@ -1,6 +1,7 @@
 package io.ternmq.http.messaging;
 
 import io.ternmq.node.Caller;
+import io.ternmq.node.SiteGate;
 import io.ternmq.node.messaging.Delivery;
 import io.ternmq.node.messaging.LeaseId;
 import io.ternmq.node.messaging.Messaging;
@@ -35,6 +36,11 @@ public record NodeMessaging(Messaging shards) implements HttpMessaging {
     @Override
     public boolean hasRequestIdsPerUser() {
         return shards.featureLevel().has(Feature.SEND_OPTIONS);
+    }
+
+    @Override
+    public SiteGate siteGate() {
+        return shards.node().siteGate();
     }
 
     @Override

@@ -105,6 +105,11 @@ public final class SendResource {
         }
     }
 
+    /** Returns another operation that sends, in a form that a fenced site rejects. */
+    public Operation guard(Operation operation) {
+        return FencedOperations.guard(operation, messaging);
+    }
+
     public List<Operation> operations() {
         var jobs = new KeyedJobResource(messaging, this::message);
         return List.of(

@@ -2,6 +2,7 @@ package io.ternmq.http.messaging;
 
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Problem;
+import io.ternmq.node.SiteGate;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.OptionalInt;
@@ -37,6 +38,9 @@ final class ShardNames {
     }
 
     Problem problem(RejectedException rejection) {
+        if (rejection.detail().equals(SiteGate.REASON)) { // the shard's, for a long poll or a send that was in flight
+            return FencedOperations.PROBLEM;
+        }
         return areSeveral() && rejection.errorCode() == ErrorCode.STOPPED
                 ? Problem.of(503, "shard-silent", "Part of the cluster is unreachable", rejection.detail())
                 : Problem.of(rejection);

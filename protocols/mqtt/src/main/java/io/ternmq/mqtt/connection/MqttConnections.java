@@ -274,11 +274,15 @@ public final class MqttConnections {
         sys.sweep();
     }
 
-    /** Shuts down without publishing wills. They stay stored, for clients that do not reconnect. */
-    public void close() {
-        pubSub.problems().unwatch(forbidden);
+    /** Ends the service of clients without publishing wills. They stay stored, for clients that do not reconnect. */
+    public void disconnectAll() {
         wills.close();
         List.copyOf(open).forEach(MqttConnection::close);
+    }
+
+    public void close() {
+        pubSub.problems().unwatch(forbidden);
+        disconnectAll();
         sys.close();
         sessions.close();
         pubSub.close();

@@ -67,6 +67,11 @@ public final class LoopContext {
         }
     }
 
+    /** Closes the connections of producers and consumers. Callable from any thread. */
+    public void evictClients() {
+        callerLoop.execute(() -> connections.forEach(RemotingConnection::evict));
+    }
+
     /** Implements {@code RemotingServer.retire} for this loop. Blocks, so it must not be called on the event loop. */
     public boolean retire() {
         return loop.submit(() -> {

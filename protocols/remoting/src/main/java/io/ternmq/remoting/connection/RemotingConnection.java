@@ -59,6 +59,9 @@ public final class RemotingConnection implements Caller {
     /** Lets the requests that are on their way get a rejection, instead of an unknown outcome. */
     private static final long REJECTED_LINGER_MS = 1_000;
 
+    /** The same at a fenced site. It is short, because some clients stay for as long as they are connected. */
+    private static final long EVICTED_LINGER_MS = 20;
+
     private final Channel channel;
     private final LoopContext loop;
     private HostAddress peer;
@@ -104,6 +107,8 @@ public final class RemotingConnection implements Caller {
 
     private @Nullable GoAwayHandler goAway;
     private boolean followsGoAway;
+    private boolean isClient;
+    private boolean isEvicted;
     private boolean active;
     private long idleMs;
     private final UnreadResponses unread;
@@ -478,6 +483,29 @@ public final class RemotingConnection implements Caller {
      */
     boolean followsGoAway() {
         return followsGoAway && origin == null;
+    }
+
+    /** Notes that this is the connection of a producer or consumer, and not only of an operator's tool. */
+    void markAsClient() {
+        isClient = true;
+    }
+
+    /** Closes a client's connection to a fenced site, as soon as only long polls await their responses. */
+    void evict() {
+        if (isClient && !isEvicted) {
+            isEvicted = true;
+            later(EVICTED_LINGER_MS, this::closeWhenAnswered);
+        }
+    }
+
+    void closeWhenAnswered() {
+        if (isOpen() && requestsInFlight > 0) {
+            later(EVICTED_LINGER_MS, this::closeWhenAnswered);
+        } else if (isOpen()) {
+            throttledResponses.writeAll();
+            flush();
+            close();
+        }
     }
 
     /** Stops taking requests. Detaches the connection from its shard once all in-flight requests are answered. */

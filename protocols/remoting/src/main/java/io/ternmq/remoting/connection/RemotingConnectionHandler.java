@@ -156,7 +156,13 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
         int heldBytes = fits ? bodyBytes : 0;
         Exchange exchange = new Exchange(from, frame, heldBytes);
         from.requestStarted(exchange, heldBytes);
-        if (frame.skippedBytes() > 0) {
+        boolean isOfClient = !FencedRequests.serves(frame);
+        if (isOfClient) {
+            from.markAsClient();
+        }
+        if (isOfClient && loop.messaging().node().siteGate().isClosed()) {
+            FencedRequests.sendAway(exchange);
+        } else if (frame.skippedBytes() > 0) {
             from.hit(LimitKind.MESSAGE_SIZE);
             exchange.reject(tooLarge(frame));
         } else if (fits) {

@@ -366,7 +366,9 @@ final class GatewaySession {
         affected.forEach(request ->
                 onResponse(shard, request.opaque, GatewayFrame.error(interruptedCode(request, wasConnected), reason)));
         flush();
-        if (!wasConnected && Arrays.stream(tunnels).noneMatch(other -> other != null && other.isConnected())) {
+        if (port.dialer().node().siteGate().isClosed()) {
+            disconnect(); // The shard has sent this client away.
+        } else if (!wasConnected && Arrays.stream(tunnels).noneMatch(other -> other != null && other.isConnected())) {
             disconnect(); // This node may be isolated; a load balancer can then pick another node.
         } else if (heartbeat != null) {
             client.eventLoop()

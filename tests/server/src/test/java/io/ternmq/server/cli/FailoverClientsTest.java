@@ -12,20 +12,28 @@ import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.TransactionChecker;
 import io.ternmq.fixtures.MockProvider;
+import io.ternmq.server.HttpApi;
 import io.ternmq.server.MqttPackets;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
 import java.io.IOException;
 import java.io.Writer;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
+import org.agrona.CloseHelper;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -33,9 +41,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A site with two shards is cut off from its store and then lost. Its standby takes over its ports. */
+/**
+ * A site with two shards is cut off from its store and then lost, and its standby takes over its ports. Or it is fenced
+ * while it runs.
+ */
 @Tag("slow")
 class FailoverClientsTest {
     private static final int PUBLISH_QOS_1 = 0x32;
@@ -43,6 +56,9 @@ class FailoverClientsTest {
     private static final int PUBREC = 0x50;
     private static final int PUBREL = 0x62;
     private static final int PUBCOMP = 0x70;
+    private static final int GRPC_BELOW = 1;
+    private static final int KAFKA_BELOW = 5;
+    private static final MqttPackets.Answer CLOSED = new MqttPackets.Answer(0, 0);
 
     @TempDir
     private Path folder;
@@ -69,7 +85,7 @@ class FailoverClientsTest {
                 "server.shards=2",
                 "log.segment-size=2MiB",
                 "grpc.enabled=false",
-                "http.enabled=false",
+                "http.port=" + (port - 3),
                 "broker.port=" + port,
                 "mqtt.port=" + (port - 4),
                 "kafka.port=" + (port - 5),
@@ -120,7 +136,7 @@ class FailoverClientsTest {
 
     private KafkaProducer<String, String> producer(Map<String, Object> more) {
         Map<String, Object> settings = new HashMap<>(more);
-        settings.put("bootstrap.servers", "127.0.0.1:" + (port - 5));
+        settings.putIfAbsent("bootstrap.servers", "127.0.0.1:" + (port - 5));
         return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
     }
 
@@ -176,6 +192,194 @@ class FailoverClientsTest {
             for (int count = 0; count < 2; count++) {
                 assertThat(display.answer().type() & ~0x08).isEqualTo(PUBLISH_QOS_1); // with or without DUP
             }
+        }
+    }
+
+    @Test
+    void aFencedSiteSendsItsClientsToTheOtherSiteAndStillServesAdministration() throws Exception {
+        int other = NodePorts.find(1).get(0);
+        String both = "tern://" + server.address() + ",127.0.0.1:" + other;
+        var http = new HttpApi(port - 3, "");
+        tern.succeed("topic create orders --partitions 2");
+        tern.succeed("topic create quiet --partitions 2");
+        Set<String> received = ConcurrentHashMap.newKeySet();
+        try (var standby = standby("b", "broker.port=" + other, "kafka.port=" + (other - 5));
+                TernMQ sender = TernMQ.open(both);
+                TernMQ consumer = TernMQ.open(both);
+                TernMQ administrator = TernMQ.open(both);
+                var kafka =
+                        producer(Map.of("bootstrap.servers", "127.0.0.1:" + (port - 5) + ",127.0.0.1:" + (other - 5)));
+                MqttPackets device = connect("device")) {
+            var unused = consumer.consumer("billing")
+                    .startAt(StartAt.EARLIEST)
+                    .on("orders", message -> received.add(message.text()))
+                    .start();
+            sender.send(Message.to("orders").body("java-before"));
+            sendToBoth(kafka, "orders", "kafka-before");
+            assertThat(administrator.admin().topics()).contains("orders");
+            var poll = new FutureTask<>(() -> http.send("POST", "groups/idle/take?topic=quiet&wait=60s", ""));
+            new Thread(poll).start();
+            awaitCurrent(standby);
+
+            assertThat(standby.promote(" --planned")).isTrue();
+
+            assertThat(poll.get().body()).contains("site-fenced");
+            assertThat(device.answer()).isEqualTo(CLOSED);
+            administrator.admin().putTopic("refunds", 1);
+            DocumentedCluster.patiently()
+                    .untilAsserted(() -> sender.send(Message.to("orders").body("java-after")));
+            sendToBoth(kafka, "orders", "kafka-after");
+            DocumentedCluster.patiently()
+                    .untilAsserted(() -> assertThat(received).contains("java-after", "kafka-after"));
+            assertSendsAwayAndServesAdministration(http, "first");
+
+            server.close();
+            start("a", true);
+            assertSendsAwayAndServesAdministration(http, "second");
+            try (TernMQ late = TernMQ.open(both)) {
+                assertThat(late.admin().topics()).contains("refunds");
+                late.send(Message.to("orders").body("late"));
+            }
+        }
+    }
+
+    private void assertSendsAwayAndServesAdministration(HttpApi http, String backup) throws Exception {
+        assertSendIsRejected(server.address());
+        assertThat(untilClosed(port - 3, "POST /api/v1/topics/orders/messages HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n"))
+                .contains(" 503 ", "site-fenced");
+        assertThat(http.send("POST", "groups/audit/take?topic=orders", "").statusCode())
+                .isEqualTo(503);
+        assertThat(untilClosed(port - 4, "")).isEmpty();
+        assertThat(untilClosed(port - 5, "")).isEmpty();
+
+        assertThat(bodies("orders")).containsExactlyInAnyOrder("java-before", "kafka-before", "kafka-before");
+        tern.succeed("group describe billing");
+        tern.succeed("backup " + folder.resolve(backup));
+        for (String command : List.of("health", "doctor")) {
+            DocumentedCluster.patiently().untilAsserted(() -> {
+                int unused = tern.alone(command, "--connect", server.address());
+                assertThat(tern.out()).contains("a standby was promoted").doesNotContain("connect to the other site");
+            });
+        }
+        assertThat(http.text("GET", "topics/orders/messages", "")).contains("java-before");
+    }
+
+    private void assertSendIsRejected(String address) {
+        DocumentedCluster.patiently()
+                .untilAsserted(
+                        () -> { // on a busy machine, the second can pass without a response
+                            assertThat(tern.alone(
+                                            "pub",
+                                            "orders",
+                                            "--body",
+                                            "rejected",
+                                            "--timeout",
+                                            "1",
+                                            "--connect",
+                                            address))
+                                    .isOne();
+                            assertThat(tern.err()).contains("fenced");
+                        });
+    }
+
+    private static String untilClosed(int port, String request) throws IOException {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    void aDirectStandbyFencesAClusterWhoseNodesAllSendTheirClientsAway() throws Exception {
+        server.close();
+        try (var cluster = new DocumentedCluster(folder.resolve("cluster"), 2)) {
+            cluster.follow("## Start a cluster");
+            Instant begin = Instant.now();
+            cluster.send(1);
+            List<Socket> open = new ArrayList<>();
+            try (var standby = new InProcessStandby(
+                    folder.resolve("b"),
+                    "tern://127.0.0.1:" + cluster.port(2),
+                    "grpc.enabled=false",
+                    "broker.port=" + port)) {
+                standby.awaitDataOf(begin);
+                for (int node = 1; node <= 3; node++) {
+                    for (int below : List.of(GRPC_BELOW, KAFKA_BELOW)) {
+                        open.add(new Socket(InetAddress.getLoopbackAddress(), cluster.port(node) - below));
+                    }
+                }
+
+                assertThat(standby.promote(" --planned")).isTrue();
+
+                for (Socket socket : open) {
+                    socket.setSoTimeout(60_000);
+                    assertThat(socket.getInputStream().readAllBytes()).isEmpty();
+                }
+            } finally {
+                CloseHelper.closeAll(open);
+            }
+            for (int node = 1; node <= 3; node++) {
+                var atNode = new ServerCommands("127.0.0.1:" + cluster.port(node));
+                assertSendIsRejected("127.0.0.1:" + cluster.port(node));
+                assertThat(cluster.request(node, "POST", "/api/v1/groups/audit/take?topic=orders", "")
+                                .body())
+                        .contains("site-fenced");
+                atNode.succeed("list orders --json");
+                assertThat(atNode.bodies()).isNotEmpty();
+            }
+        }
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
+    void theClientPassesOverTheAddressesOfANameThatAreDownOrAStandbys() throws Exception {
+        Path hosts =
+                Files.writeString(folder.resolve("hosts"), "127.0.0.3 mq.test\n127.0.0.2 mq.test\n127.0.0.1 mq.test\n");
+        List<String> command = new ArrayList<>(TestNode.Forked.java());
+        command.add(1, "-Djdk.net.hosts.file=" + hosts);
+        command.addAll(List.of("pub", "orders", "--body", "one", "--timeout", "30", "--connect", "mq.test:" + port));
+        try (var standby = standby("b", "server.host=127.0.0.2", "broker.port=" + port)) {
+            awaitCurrent(standby);
+            Process pub = new ProcessBuilder(command).redirectErrorStream(true).start();
+            String output = new String(pub.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(pub.waitFor()).as(output).isZero();
+        }
+        assertThat(bodies("orders")).containsExactly("one");
+    }
+
+    @Test
+    void aStandbyTellsItsStatusOverTheNetworkWhileClientsIdleOnItsPorts() throws Exception {
+        int other = NodePorts.find(1).get(0);
+        List<String> addresses = List.of("127.0.0.1:" + other, "http://127.0.0.1:" + (other - 3));
+        List<Socket> idle = new ArrayList<>();
+        try (var standby = standby("b", "broker.port=" + other, "http.port=" + (other - 3))) {
+            awaitCurrent(standby);
+            for (int count = 0; count < 600; count++) {
+                idle.add(new Socket(InetAddress.getLoopbackAddress(), other - 3 * (count % 2)));
+            }
+            assertThat(untilClosed(other - 3, "GET /health/live HTTP/1.1\r\n\r\n"))
+                    .contains(" 200 ");
+            for (String address : addresses) {
+                tern.succeedAlone("standby", "status", "--connect", address, "--json");
+                assertThat(tern.json().text("state", "")).isEqualTo("following");
+            }
+
+            server.close();
+            Files.move(folder.resolve("store"), folder.resolve("away"));
+            Files.createFile(folder.resolve("store"));
+            for (String address : addresses) {
+                DocumentedCluster.patiently().until(() -> tern.alone("standby", "status", "--connect", address) == 1);
+                assertThat(tern.out()).doesNotContain(folder.toString());
+            }
+        } finally {
+            CloseHelper.closeAll(idle);
+        }
+
+        start("a", false);
+        for (String address : List.of(server.address(), "http://127.0.0.1:" + (port - 3))) {
+            assertThat(tern.alone("standby", "status", "--connect", address)).isOne();
+            assertThat(tern.err()).contains("never a standby");
         }
     }
 

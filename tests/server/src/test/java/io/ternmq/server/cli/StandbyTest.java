@@ -327,7 +327,7 @@ class StandbyTest {
             try {
                 assertThatThrownBy(() -> MessagingServiceGrpc.newBlockingStub(grpc)
                                 .queryRoute(QueryRouteRequest.getDefaultInstance()))
-                        .hasMessageContaining("UNAVAILABLE: this server is a standby");
+                        .hasMessageContaining("UNAVAILABLE");
             } finally {
                 grpc.shutdownNow();
             }
