@@ -31,6 +31,6 @@ EXPOSE 9876 10911 10909 8081 8080 1883 9092
 # Becomes Java, which therefore gets the signal to stop. What follows the image's name is added: options of tern server.
 ENTRYPOINT ["tern", "server", "--host=0.0.0.0", "--data=/data"]
 
-# Without curl, which not every image has.
+# Healthy while it serves clients, or follows as a standby. Without curl, which not every image has.
 HEALTHCHECK --interval=10s --timeout=5s --start-period=2m CMD ["bash", "-c", \
-    "exec 3<>/dev/tcp/127.0.0.1/8080; printf 'GET /health/ready HTTP/1.0\r\n\r\n' >&3; read -r _ code _ <&3; [ $code = 200 ]"]
+    "ask() { exec 3<>/dev/tcp/127.0.0.1/8080; printf 'GET %s HTTP/1.0\r\n\r\n' $1 >&3; read -r _ code _ <&3; [ $code = 200 ]; }; ask /health/ready || ask /health/standby"]

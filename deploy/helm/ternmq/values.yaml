@@ -21,6 +21,7 @@ keySecret: ""
 clusterSecret: ""
 
 # Any of 'tern server --help' but addresses and ports, such as {log.retention-time: 7d}.
+# With standby.source, the server is a standby; see docs/operate/standby.md.
 settings: {}
 
 # The servers' service account, such as for a cloud role with which they reach the bucket in backup.destination.

@@ -75,10 +75,37 @@ app.kubernetes.io/component: server
 {{- if and (include "ternmq.requiresTls" .) (index .Values.settings "tls.client-authorities") (eq $mode "required") -}}true{{- end -}}
 {{- end -}}
 
-{{/* A probe's action, for a list of the root context and the path. Inside the pod, plain HTTP is always accepted. */}}
+{{/* The source of a standby, which may have been promoted since; empty for any other server. */}}
+{{- define "ternmq.standbySource" -}}
+{{- with index .Values.settings "standby.source" -}}
+{{- if include "ternmq.isCluster" $ -}}
+{{- fail (printf "replicas: %d (expected: 1 with the setting standby.source). After a promotion, clear that setting, and then grow the server into a cluster; see docs/operate/standby.md" (int $.Values.replicas)) -}}
+{{- end -}}
+{{- if not (or $.Values.existingSecret $.Values.keySecret (index $.Values.settings "access.key-file") (lookup "v1" "Secret" $.Release.Namespace (include "ternmq.secretName" $))) -}}
+{{- fail "existingSecret: '' (expected with the setting standby.source: a copy of the first site's Secret, because only its access.key decrypts the users' secrets)" -}}
+{{- end -}}
+{{- . -}}
+{{- end -}}
+{{- end -}}
+
+{{/* A command that succeeds if the path returns 200. Inside the pod, plain HTTP is always accepted. */}}
+{{- define "ternmq.ask" -}}
+exec 3<>/dev/tcp/127.0.0.1/8080; printf 'GET {{ . }} HTTP/1.0\r\n\r\n' >&3; read -r _ code _ <&3; [ $code = 200 ]
+{{- end -}}
+
+{{/* A standby is ready while it follows, and again once it is promoted, which does not restart its pod. */}}
+{{- define "ternmq.readinessProbe" -}}
+{{- if include "ternmq.standbySource" . -}}
+exec: {command: [bash, -c, {{ printf "(%s) || (%s)" (include "ternmq.ask" "/health/ready") (include "ternmq.ask" "/health/standby") | quote }}]}
+{{- else -}}
+{{- include "ternmq.probe" (list . "/health/ready") -}}
+{{- end -}}
+{{- end -}}
+
+{{/* A probe's action, for a list of the root context and the path. */}}
 {{- define "ternmq.probe" -}}
 {{- if include "ternmq.requiresHttpCertificate" (first .) -}}
-exec: {command: [bash, -c, {{ printf `exec 3<>/dev/tcp/127.0.0.1/8080; printf 'GET %s HTTP/1.0\r\n\r\n' >&3; read -r _ code _ <&3; [ $code = 200 ]` (last .) | quote }}]}
+exec: {command: [bash, -c, {{ include "ternmq.ask" (last .) | quote }}]}
 {{- else -}}
 httpGet: {path: {{ last . }}, port: http, scheme: {{ include "ternmq.requiresTls" (first .) | empty | ternary "HTTP" "HTTPS" }}}
 {{- end -}}
@@ -143,6 +170,9 @@ secret: {secretName: {{ first . | quote }}, defaultMode: 0440, items: [{key: {{ 
 {{- $_ := set $fixed "access.key-file" "/etc/ternmq/key/access.key" -}}
 {{- end -}}
 {{- $settings := deepCopy .Values.settings -}}
+{{- if and (regexMatch "^(tern|https?)://" (include "ternmq.standbySource" .)) (not (hasKey $settings "standby.credentials")) -}}
+{{- $_ := set $settings "standby.credentials" "/etc/ternmq/admin/admin.credentials" -}}
+{{- end -}}
 {{- with .Values.external -}}
 {{- if .enabled -}}
 {{- $host := required "external.host: '' (expected: the name or IP address that clients dial)" .host -}}

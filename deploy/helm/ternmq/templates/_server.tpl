@@ -64,7 +64,7 @@ spec:
     {{- end }}
     {{- /* A node that waits for a quorum or catches up is alive, but not ready. */}}
     readinessProbe:
-      {{ include "ternmq.probe" (list . "/health/ready") }}
+      {{ include "ternmq.readinessProbe" . }}
       periodSeconds: 5
       timeoutSeconds: 3
     livenessProbe:

@@ -30,6 +30,12 @@ spec:
           - name: backup
             {{- include "ternmq.container" $ | nindent 12 }}
             command:
+            {{- if include "ternmq.standbySource" $ }}
+            - bash # a standby has nothing to back up until it is promoted
+            - -c
+            - {{ printf `if tern standby status --connect=%s:9876 2>/dev/null; then echo "Skipped: the server is a standby"; else exec "$@"; fi` (include "ternmq.name" $) | quote }}
+            - bash
+            {{- end }}
             - tern
             - backup
             - {{ include "ternmq.backupDestination" $ | quote }}

@@ -3,8 +3,10 @@ package io.ternmq.distribution;
 import static io.ternmq.distribution.Release.CHART;
 import static io.ternmq.distribution.Release.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -260,5 +262,56 @@ class KubernetesTest {
         Files.write(release.book(), beforeBackup);
         release.underLoad("after the restore", () -> release.backUp("after"));
         assertThat(release.members()).hasSize(3);
+    }
+
+    @Test
+    @Order(8)
+    void aStandbyIsPromotedAndGrowsIntoACluster() throws IOException {
+        String values = "image.tag=new,existingSecret=ternmq";
+        String login = " --connect ternmq:9876 --credentials /etc/ternmq/admin/admin.credentials";
+        Release second;
+        cluster = null;
+        try (Release first = newRelease("first")) {
+            first.install(CHART, values);
+            first.awaitServers(1);
+            patiently().untilAsserted(() -> first.tern("pub orders --body one" + login));
+            second = new Release(lab, directory, first.namespace() + "-standby");
+            running = second;
+            String source = "settings.standby\\.source=tern://ternmq." + first.namespace() + ".svc:9876";
+            String notes = second.install(CHART, values + "," + BACKUP + "," + source);
+            second.awaitServers(1);
+            assertThat(second.follow(notes, "standby status")).contains("following");
+            second.kubectl("exec ternmq-0 -- bash -c", imagesHealthCheck());
+            second.backUp("as-standby");
+            assertThat(second.kubectl("logs job/as-standby")).contains("Skipped");
+
+            List<String> before = second.incarnations();
+            assertThat(second.follow(notes, "standby promote")).contains("Nothing is lost");
+            patiently().untilAsserted(() -> second.tern("pub orders --body two" + login));
+            second.kubectl("exec ternmq-0 -- bash -c", imagesHealthCheck());
+            second.backUp("promoted");
+            assertThat(second.kubectl("logs job/promoted")).doesNotContain("Skipped");
+            assertThat(second.incarnations()).isEqualTo(before);
+            assertThat(first.tern("list orders")).contains("one").doesNotContain("two");
+            assertThatThrownBy(() -> first.kubectl("exec ternmq-0 -- bash -c", imagesHealthCheck()))
+                    .isInstanceOf(AssertionError.class);
+
+            first.upgrade("settings.standby\\.source=tern://ternmq." + second.namespace() + ".svc:9876")
+                    .succeeds();
+            first.awaitServers(1);
+            assertThat(first.tern("standby status --data /data")).contains("following");
+        }
+
+        second.kubectl("delete statefulset ternmq --cascade=foreground");
+        second.upgrade("settings.standby\\.source=," + CLUSTER).succeeds();
+        second.awaitServers(3);
+        assertThat(second.tern("list orders")).contains("one", "two");
+    }
+
+    /** Kubernetes ignores this script, and Docker runs it. */
+    private static String imagesHealthCheck() throws IOException {
+        String dockerfile = Files.readString(Packages.ROOT.resolve("Dockerfile"));
+        String command = dockerfile.substring(dockerfile.indexOf('[', dockerfile.indexOf("HEALTHCHECK")));
+        return new ObjectMapper().readTree(command.replace("\\\n", "")).get(2).asText();
     }
 }

@@ -51,7 +51,8 @@ final class Release implements AutoCloseable {
                 stringData:
                   access.key: dGhlIGFjY2VzcyBrZXkgb2YgdGhlIGxhYidzIHBvZHM=
                   cluster.secret: dGhlIHNlY3JldCBiZXR3ZWVuIHRoZSBsYWIncyBwb2Rz
-                  credentials: "user=admin\\nsecret=%s\\n"
+                  credentials: "user=admin\\nsecret=%2$s\\n"
+                  admin.credentials: "user=admin\\nsecret=%2$s\\n"
                 ---
                 apiVersion: v1
                 kind: PersistentVolumeClaim

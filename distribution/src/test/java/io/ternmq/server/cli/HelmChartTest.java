@@ -122,6 +122,18 @@ class HelmChartTest {
     }
 
     @Test
+    void aStandbyIsReadyWhileItFollowsAndLogsInAsTheFirstSitesAdministrator() throws IOException {
+        Map<String, JsonNode> objects =
+                render("--set=existingSecret=first-site,settings.standby\\.source=tern://site-a:9876");
+        JsonNode container = objects.get("StatefulSet/mq-ternmq").at(CONTAINER);
+
+        assertThat(container.at("/readinessProbe/exec").toString()).contains("/health/ready", "/health/standby");
+        assertThat(container.findValuesAsText("path")).containsExactly("/health/live", "/health/live");
+        assertThat(settings(objects).get(ServerSetting.STANDBY_CREDENTIALS))
+                .isEqualTo(settings(objects).get(ServerSetting.ACCESS_FIRST_ADMIN_FILE));
+    }
+
+    @Test
     void spreadsThePodsOverZonesAndNamesEachPodsZone() throws IOException {
         JsonNode servers = render("--set=zones=true").get("StatefulSet/mq-ternmq");
         List<String> arguments = texts(servers.at(CONTAINER + "/args"));
@@ -414,6 +426,8 @@ class HelmChartTest {
             serviceMonitor.enabled=true | serviceMonitor.tokenSecret: '' (expected
             backup.enabled=true         | exactly one of them
             settings.broker\\.port=1234 | settings: broker.port (expected
+            settings.standby\\.source=/b | existingSecret: '' (expected
+            settings.standby\\.source=/b,existingSecret=s,replicas=3 | replicas: 3 (expected: 1 with
             remainingNodes=3            | remainingNodes: 3 (expected
             restore.enabled=true        | exactly one of them
             heapMiB=2048,resources.limits.memory=2Gi      | heapMiB: 2048, with a memory limit of 2Gi (expected

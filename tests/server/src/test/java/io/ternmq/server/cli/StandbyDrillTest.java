@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Follows the standby's page in bash, with processes, and with SeaweedFS as the bucket. Only the ports differ. */
 @Tag("soak")
 class StandbyDrillTest {
+    private static final Pattern PORT = Pattern.compile("(?<=:|--port )\\d{4,5}\\b");
+
     private final Map<String, String> replacements = new HashMap<>();
     /** By data directory. */
     private final Map<String, Process> sites = new HashMap<>();
@@ -42,8 +45,8 @@ class StandbyDrillTest {
     void theDrillFailsOverAndGoesBack() throws Exception {
         assumeTrue(SeaweedFs.isInstalled(), "SeaweedFS (weed) is not on the PATH");
         List<Integer> ports = NodePorts.find(2);
-        replacements.put("9876", ports.get(0).toString());
-        replacements.put("19876", ports.get(1).toString());
+        replacements.put("19876", ports.get(0).toString());
+        replacements.put("29876", ports.get(1).toString());
         try (var weed = new SeaweedFs(folder, "drill", "drill-secret")) {
             replacements.put("8333", Integer.toString(weed.port()));
             replacements.put("9333", weed.masterPorts());
@@ -81,9 +84,16 @@ class StandbyDrillTest {
             sites.put(data, start(command, log));
             DocumentedCluster.patiently()
                     .untilAsserted(() -> assertThat(log).content().containsAnyOf("is ready", "is a standby"));
-        } else if (command.startsWith("tern standby status") || command.contains("weed shell")) {
+        } else if (command.contains("weed shell")) { // which exits with 0 even if SeaweedFS is not up yet
+            DocumentedCluster.patiently().untilAsserted(() -> {
+                succeed(command);
+                assertThat(output).contains("created bucket");
+            });
+        } else if (command.startsWith("tern standby status")) {
             DocumentedCluster.patiently().untilAsserted(() -> succeed(command));
-        } else if (!command.contains("weed server")) { // the fixture runs it on free ports
+        } else if (command.startsWith("weed server")) { // the fixture runs it on free ports
+            assertThat(command).as("its default is TernMQ's HTTP port").contains("-volume.port=");
+        } else if (!command.equals("mkdir weed")) {
             succeed(command);
         }
     }
@@ -97,9 +107,10 @@ class StandbyDrillTest {
 
     private Process start(String command, Path log) throws IOException {
         String script = exports + command.replaceFirst("^tern ", "exec \"\\$@\" ");
-        for (Map.Entry<String, String> port : replacements.entrySet()) {
-            script = script.replaceAll("\\b" + port.getKey() + "\\b", port.getValue());
-        }
+        script = PORT.matcher(script).replaceAll(port -> {
+            assertThat(replacements).as("ports that no server uses by default").containsKey(port.group());
+            return replacements.get(port.group());
+        });
         List<String> words = new ArrayList<>(List.of("bash", "-ec", script, "drill"));
         words.addAll(TestNode.Forked.java());
         return new ProcessBuilder(words)
