@@ -45,7 +45,9 @@ enum Deployment {
     /** A standalone server with one or two shards, and a standby at a second site. */
     SITES(Setup.SITES),
     /** Three nodes with two or three shards, and a standby at a second site. */
-    CLUSTER_SITES(Setup.SITES);
+    CLUSTER_SITES(Setup.SITES),
+    /** Like {@link #SITES}, with RocketMQ's client and an outbox in PostgreSQL, whose database outlives both sites. */
+    OUTBOX_SITES(Setup.SITES);
 
     /** The other workloads need what a failover does not promise, such as offsets that are never reused. */
     private static final Set<Workload> OF_SITES = Set.of(
@@ -67,6 +69,10 @@ enum Deployment {
             Workload.KAFKA_TRANSACTIONS,
             Workload.ARCHIVE);
 
+    /** RocketMQ's consumers lease their messages there, which they cannot do in order. */
+    private static final Set<Workload> OF_OUTBOX_SITES =
+            Set.of(Workload.REMOTING, Workload.OUTBOX, Workload.DELAYS, Workload.DEDUPLICATION, Workload.ARCHIVE);
+
     final Setup setup;
 
     Deployment(Setup setup) {
@@ -74,6 +80,10 @@ enum Deployment {
     }
 
     boolean hasOutbox() {
+        return hasSecondApplication() || this == OUTBOX_SITES;
+    }
+
+    boolean hasSecondApplication() {
         return this == OUTBOX || this == OUTBOX_MYSQL;
     }
 
@@ -97,8 +107,8 @@ enum Deployment {
                     // The topics of transactions stay in the shards that exist at the start.
                     case COORDINATOR_CRASH, PARTICIPANT_CRASH ->
                         this != CLUSTER && this != NAMES && this != GROWTH && !hasOutbox();
-                    // Its own steps add nodes and shards, and take the first round.
-                    case RESIZE, ADD_SHARD, UPGRADE -> this != GROWTH;
+                    // Growth has steps of its own for them. An outbox is upgraded on the targets with one site.
+                    case RESIZE, ADD_SHARD, UPGRADE -> this != GROWTH && this != OUTBOX_SITES;
                     // It begins as a single server, and ends without a zone.
                     case LASTING_NODE_LOSS, LASTING_QUORUM_LOSS, LASTING_FULL_DISK -> this != GROWTH;
                     // They need every node to store every shard.
@@ -109,14 +119,14 @@ enum Deployment {
 
     Optional<DatabaseKind> database() {
         if (hasOutbox()) {
-            return Optional.of(this == OUTBOX ? DatabaseKind.POSTGRESQL : DatabaseKind.MYSQL);
+            return Optional.of(this == OUTBOX_MYSQL ? DatabaseKind.MYSQL : DatabaseKind.POSTGRESQL);
         }
         return setup == Setup.DATABASE ? Optional.of(DatabaseKind.valueOf(name())) : Optional.empty();
     }
 
     boolean serves(Workload workload) {
         if (setup == Setup.SITES) {
-            return OF_SITES.contains(workload);
+            return (hasOutbox() ? OF_OUTBOX_SITES : OF_SITES).contains(workload);
         }
         // The retries of other protocols get new ids, which once cannot recognize.
         boolean hasAllProtocols = setup == Setup.CLUSTER || (setup == Setup.SERVER && !hasOutbox());

@@ -155,7 +155,7 @@ final class Run {
         }
         outbox.ifPresent(OutboxSite::start);
         target.start();
-        if (!scenario.upgrades()) {
+        if (!scenario.upgrades() && scenario.target().hasSecondApplication()) {
             outbox.ifPresent(OutboxSite::startSecondApplication);
         }
         awaitWorkloads();

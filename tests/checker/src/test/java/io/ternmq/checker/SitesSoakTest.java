@@ -54,7 +54,15 @@ class SitesSoakTest {
                                 CUT_LINK,
                                 KILLED_LEADER)
                         .withLoad(LOAD_PERCENT)
-                        .reaching(Goal.RECOVERED_TAIL, Goal.PLANNED_SWITCH, Goal.TWO_ACTIVE_SITES, Goal.FAILOVER));
+                        .reaching(Goal.RECOVERED_TAIL, Goal.PLANNED_SWITCH, Goal.TWO_ACTIVE_SITES, Goal.FAILOVER),
+                once(
+                                Deployment.OUTBOX_SITES,
+                                List.of(Workload.REMOTING, Workload.OUTBOX, Workload.DELAYS),
+                                LOST_SITE,
+                                ISOLATED_SITE,
+                                PLANNED_SWITCH)
+                        .withLoad(LOAD_PERCENT)
+                        .reaching(Goal.RECOVERED_TAIL, Goal.PLANNED_SWITCH));
     }
 
     @ParameterizedTest
