@@ -61,8 +61,8 @@ final class ContinuousBackup {
         this.auditedStore = stores.get();
         this.owner = owner;
         this.requestBackup = requestBackup;
-        this.upload = new RoundUpload(state, stores.get(), owner, requestBackup, memberSinceMs);
         this.fenceWatch = new FenceWatch(state, stores.get(), owner);
+        this.upload = new RoundUpload(state, stores.get(), owner, requestBackup, fenceWatch::isFenced, memberSinceMs);
         this.pacer = new BackupPacer(0, state.shard().node().clock());
         this.startMs = state.nowMs();
     }
@@ -214,7 +214,7 @@ final class ContinuousBackup {
         if (now.phase() != RoundUpload.Phase.REPLACED && (damage != null || isFailing(now) || lagMs() > LAG_MS_MAX)) {
             text = "is behind: " + reason(now);
         } else if (fenceProblem != null) {
-            text = "cannot look for a fence: " + fenceProblem;
+            text = "cannot look for a fence, or record it: " + fenceProblem;
         }
         return text == null ? List.of() : List.of(ProblemKind.BACKUP_BEHIND.at("", "the continuous backup " + text));
     }

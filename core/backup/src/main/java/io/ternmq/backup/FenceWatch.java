@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Polls a store for the site's fence, and applies it to all shards. Only {@link #problem} is thread-safe. */
+/** Polls a store for the site's fence, and applies it to all shards. One thread calls {@link #step}. */
 final class FenceWatch {
     private static final Logger LOG = LoggerFactory.getLogger(FenceWatch.class);
 
@@ -19,7 +19,8 @@ final class FenceWatch {
 
     private volatile long polledMs;
     private volatile String failure = "";
-    private volatile boolean isComplete;
+    private volatile boolean hasFoundFence;
+    private boolean isComplete;
 
     FenceWatch(SiteState state, BackupStore store, Supplier<ServerAdmin> owner) {
         this.state = state;
@@ -48,10 +49,16 @@ final class FenceWatch {
         String successor = state.shard().broker().catalog().table().get(SiteFence.KEY);
         Fence fence = successor == null ? Fence.read(store, site.id()) : new Fence(site.id(), "", successor, "");
         if (fence != null) {
+            hasFoundFence = true;
             String unused = fence.apply(owner.get());
             isComplete = true;
             LOG.warn("A standby has replaced this site, which accepts no more sends. Restart it with --standby");
         }
+    }
+
+    /** Also true if a full disk keeps the site from recording its fence. */
+    boolean isFenced() {
+        return hasFoundFence || state.isFenced();
     }
 
     /** Returns why no poll has succeeded for longer than the given time, or null. */

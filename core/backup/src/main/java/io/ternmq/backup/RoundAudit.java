@@ -59,21 +59,24 @@ final class RoundAudit {
                 return new Damage(damaged.get(0), backupId, 0);
             }
         }
-        findSuspects();
+        long reported = rounds.reportedGap();
+        if (reported != StoredRounds.NONE) {
+            suspects.add(Math.max(reported, firstNumber));
+        }
+        findMissingNames();
         for (; !suspects.isEmpty(); suspects.pollFirst()) {
             Damage gap = gapAt(suspects.first(), backup);
             if (gap != null) {
                 return gap;
             }
         }
+        if (reported != StoredRounds.NONE) { // only now, because the next leader or site may have to close the gap
+            rounds.deleteReportedGap();
+        }
         return null;
     }
 
-    private void findSuspects() throws IOException {
-        long reported = rounds.takeReportedGap();
-        if (reported != StoredRounds.NONE) {
-            suspects.add(Math.max(reported, firstNumber));
-        }
+    private void findMissingNames() throws IOException {
         List<Long> page = rounds.numbers(nextNumber, StoredRounds.PAGE_NAMES);
         for (long number : page) {
             if (number != nextNumber) {

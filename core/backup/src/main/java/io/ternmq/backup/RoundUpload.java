@@ -5,6 +5,7 @@ import io.ternmq.admin.BackupAdmin.Site;
 import io.ternmq.admin.ServerAdmin;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +26,7 @@ final class RoundUpload {
     private final BackupStore store;
     private final Supplier<ServerAdmin> owner;
     private final Runnable requestBackup;
+    private final BooleanSupplier isFenced;
     private final long memberSinceMs;
     private final OtherHistories others;
 
@@ -54,11 +56,13 @@ final class RoundUpload {
             BackupStore store,
             Supplier<ServerAdmin> owner,
             Runnable requestBackup,
+            BooleanSupplier isFenced,
             long memberSinceMs) {
         this.state = state;
         this.store = store;
         this.owner = owner;
         this.requestBackup = requestBackup;
+        this.isFenced = isFenced;
         this.memberSinceMs = memberSinceMs;
         this.others = new OtherHistories(store);
         this.foundBackupMs = state.nowMs();
@@ -90,7 +94,7 @@ final class RoundUpload {
             BackupAdmin backups = owner.get().backups();
             Site unused = backups.follow(store.location(), StandbyReports.lowestLevel(store, state.clockMs()));
             String history = Objects.requireNonNull(backups.status().history());
-            writer = new RoundWriter(new StoredRounds(store, history), state::nowMs, state::isFenced, memberSinceMs);
+            writer = new RoundWriter(new StoredRounds(store, history), state::nowMs, isFenced, memberSinceMs);
             status = new Status(Phase.CLAIMING, history, 0, status.succeededMs, status.failure);
         }
         return writer;

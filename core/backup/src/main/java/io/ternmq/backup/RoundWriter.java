@@ -120,10 +120,11 @@ final class RoundWriter {
         }
         nextNumber = lastNumber + 1;
         StoredRounds.Numbered last = rounds.lastIntact(lastNumber);
-        // A round after a claim would tell the successor of a fenced site that it is a copy.
+        // An empty round after a claim, even a corrupt one, would tell a fenced site's successor that it is a copy.
         isSettled = last != null
-                && last.number() == lastNumber
-                && (last.round().isSettled() || (last.round().isClaim() && isFenced.getAsBoolean()));
+                && (isFenced.getAsBoolean()
+                        ? last.round().isSettled() || last.round().isClaim()
+                        : last.round().isSettled() && last.number() == lastNumber);
         if (last == null) {
             BackupManifest backup = BackupManifest.newest(rounds.store(), rounds.history());
             if (backup == null) {
@@ -133,6 +134,7 @@ final class RoundWriter {
             storedMs = backup.shards().get(0).timeMs();
             return reader.next(source, backup.cuts());
         }
+        isOwner = claim.isWon();
         try {
             Round round = reader.next(source, last.round().ends());
             storedMs = round.isEmpty() ? beginMs : round.firstEntryMs();

@@ -190,18 +190,20 @@ public record StoredRounds(BackupStore store, String history) {
         }
     }
 
-    /** Removes and returns the number of a {@link #reportGap}, or {@link #NONE}. */
-    long takeReportedGap() throws IOException {
-        String name = GAP_PREFIX + history;
-        if (!store.exists(name)) {
-            return NONE;
-        }
+    /** Returns the number of a {@link #reportGap}, or {@link #NONE}. An unreadable one counts as the first round. */
+    long reportedGap() throws IOException {
         try {
-            String text = new String(store.get(name, PAGE_NAMES), StandardCharsets.US_ASCII);
-            return NUMBER.matcher(text).matches() ? Long.parseLong(text) : NONE;
-        } finally {
-            store.delete(List.of(name));
+            String text = new String(store.get(GAP_PREFIX + history, PAGE_NAMES), StandardCharsets.US_ASCII);
+            return NUMBER.matcher(text).matches() ? Long.parseLong(text) : 0;
+        } catch (NoSuchFileException none) {
+            return NONE;
+        } catch (CorruptFileException corrupt) {
+            return 0;
         }
+    }
+
+    void deleteReportedGap() throws IOException {
+        store.delete(List.of(GAP_PREFIX + history));
     }
 
     /**

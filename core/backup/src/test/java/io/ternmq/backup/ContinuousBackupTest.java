@@ -160,6 +160,19 @@ class ContinuousBackupTest {
     }
 
     @Test
+    void aSiteThatCannotRecordItsFenceUploadsEverythingAndIsReplaced() throws IOException {
+        follow();
+        first.rejectsFence = true;
+        first.send("last");
+
+        assertThat(second.promote(Promotion.Mode.NORMAL).join().isFenced()).isTrue();
+        assertThat(keysIn(second.data)).containsExactly("last");
+        first.rejectsFence = false;
+        time.pass(1_000);
+        assertThat(first.send("late")).isFalse();
+    }
+
+    @Test
     void aSeedThatFailsAtItsEndIsRepeated() throws IOException {
         send("a");
         second.follow(second.storeFeed());

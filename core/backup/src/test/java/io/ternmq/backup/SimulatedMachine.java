@@ -1,5 +1,8 @@
 package io.ternmq.backup;
 
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.admin.ServerAdmin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.admin.AdminException;
@@ -35,6 +38,8 @@ public final class SimulatedMachine implements AutoCloseable {
 
     final Path data;
     final SimulatedStore store;
+    /** As a site does whose disk is full. */
+    boolean rejectsFence;
 
     private final SimulatedTime time;
 
@@ -70,8 +75,13 @@ public final class SimulatedMachine implements AutoCloseable {
         node = started;
         nextBackupMs = 0;
         if (hasStore) {
+            ServerAdmin owner = started.observed(call -> {
+                if (rejectsFence && call.operation().name().equals("backups.fence")) {
+                    throw new RejectedException(ErrorCode.DISK_FULL, "the disk is full").toAdminException();
+                }
+            });
             backup = new ContinuousBackup(
-                    new SiteState(node.local()), () -> store, () -> started.admin, this::requestBackup, Long.MAX_VALUE);
+                    new SiteState(node.local()), () -> store, () -> owner, this::requestBackup, Long.MAX_VALUE);
             backup.duties().values().forEach(duty -> time.repeat(() -> node == started, duty));
         }
     }

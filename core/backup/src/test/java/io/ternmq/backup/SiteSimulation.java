@@ -286,17 +286,26 @@ final class SiteSimulation implements AutoCloseable {
         standby.store.isDown = false;
     }
 
+    /** Does what {@code tern backup verify} does. No other reader may ever meet a corrupt file. */
+    private boolean verify() {
+        try {
+            var catalog = new BackupCatalog(operatorsStore());
+            List<BackupCatalog.Checked> backups = catalog.verify(null, bytes -> {});
+            boolean unused = catalog.markCorrupt();
+            return backups.stream().allMatch(backup -> backup.problems().isEmpty());
+        } catch (IOException failure) {
+            return false;
+        }
+    }
+
     private void damageFile() throws IOException {
         damageUnread(oneOf(standbys));
         Path data = folder.resolve("restored-" + count++);
-        var catalog = new BackupCatalog(operatorsStore());
-        boolean isVerified = catalog.verify(null, bytes -> {}).stream()
-                .allMatch(backup -> backup.problems().isEmpty());
+        boolean isVerified = verify();
         assertThat(restore(data, null) || !isVerified)
                 .as("verify fails if a restore does")
                 .isTrue();
         Restore.deleteTree(data);
-        boolean unused = catalog.markCorrupt(); // no other reader may meet a corrupt file
         time.pass(ContinuousBackup.AUDIT_MS + SiteTiming.SILENCE_MS);
     }
 
@@ -451,9 +460,7 @@ final class SiteSimulation implements AutoCloseable {
         }
         assertHas("the promoted site", standby.keys(), sent.keySet());
         time.pass(2_000);
-        var catalog = new BackupCatalog(operatorsStore());
-        List<BackupCatalog.Checked> unusedBackups = catalog.verify(null, bytes -> {});
-        boolean unused = catalog.markCorrupt();
+        boolean unused = verify();
         time.pass(ContinuousBackup.AUDIT_MS + 2 * SiteTiming.SILENCE_MS);
     }
 

@@ -197,8 +197,11 @@ final class StandbyRun implements AutoCloseable {
         following.completeExceptionally(stopped);
         serving.completeExceptionally(stopped);
         if (!threads.isShutdown()) {
-            threads.shutdown();
-            control.close();
+            try {
+                control.close();
+            } finally {
+                threads.shutdown();
+            }
         }
     }
 

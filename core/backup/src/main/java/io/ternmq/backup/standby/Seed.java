@@ -1,5 +1,8 @@
 package io.ternmq.backup.standby;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.io.UncheckedIOException;
 import io.ternmq.backup.Restore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,6 +13,8 @@ import java.util.concurrent.CancellationException;
  * thread-safe.
  */
 final class Seed {
+    private static final Logger LOG = LoggerFactory.getLogger(Seed.class);
+
     private final Path copy;
     private final Path scratch;
     private volatile boolean isCancelled;
@@ -25,7 +30,6 @@ final class Seed {
 
     /** Returns the fingerprint of the key that the backup's secrets need. Leaves no file behind if it fails. */
     String write(Feed feed, Feed.Source source, Restore.LogOpener opener) throws IOException {
-        boolean isWritten = false;
         try {
             Restore restore = feed.backup(source, scratch);
             restore.seed(copy, opener, bytes -> {
@@ -33,13 +37,21 @@ final class Seed {
                     throw new CancellationException("the standby has stopped");
                 }
             });
-            isWritten = !isCancelled;
-            return restore.keyFingerprint();
-        } finally {
             Restore.deleteTree(scratch);
-            if (!isWritten) {
-                Restore.deleteTree(copy);
-            }
+            return restore.keyFingerprint();
+        } catch (IOException | RuntimeException e) {
+            delete();
+            throw e;
+        }
+    }
+
+    /** Call only while no {@link #write} runs. */
+    void delete() {
+        try {
+            Restore.deleteTree(scratch);
+            Restore.deleteTree(copy);
+        } catch (IOException | UncheckedIOException e) {
+            LOG.warn("Failed to delete the unfinished copy {}: {}", copy, e.toString());
         }
     }
 

@@ -231,9 +231,9 @@ final class SiteFollower implements AutoCloseable {
     }
 
     private void onSeeded(Seed written, Feed.Source from, String keyFingerprint) throws IOException {
-        StandbyCopy current = copy.replace(written.copy(), from.history(), gap != null && gap.isDivergence());
-        feed.rewind();
         seed = null;
+        feed.rewind();
+        StandbyCopy current = copy.replace(written.copy(), from.history(), gap != null && gap.isDivergence());
         seededFrom = Objects.requireNonNull(from.backup()).id();
         gap = null;
         failure = null;
@@ -283,12 +283,13 @@ final class SiteFollower implements AutoCloseable {
     /** Does not wait for the worker, which may hang. */
     @Override
     public void close() {
-        Optional.ofNullable(seed).ifPresent(Seed::cancel);
+        Optional<Seed> unfinished = Optional.ofNullable(seed);
+        unfinished.ifPresent(Seed::cancel);
         feed.stop();
-        if (call == null) {
-            feed.disconnect();
-        } else {
-            var unused = call.whenComplete((result, thrown) -> feed.disconnect());
-        }
+        var unused = Objects.requireNonNullElse(call, CompletableFuture.completedFuture(this))
+                .whenComplete((result, thrown) -> {
+                    feed.disconnect();
+                    unfinished.ifPresent(Seed::delete);
+                });
     }
 }
