@@ -218,7 +218,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
         }
         ContinuousBackup rounds = continuous;
         if (rounds != null) {
-            metrics.gauge("ternmq_backup_lag_seconds", "Time since the continuous backup last had everything")
+            metrics.gauge("ternmq_backup_lag_seconds", "Age of the oldest change that a restore would lack")
                     .value(TimeUnit.MILLISECONDS.toSeconds(rounds.lagMs()));
         }
         return metrics.list();

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "verify",
         description = {
-            "Reads every file of the backups and compares it with its checksum. Exits with 1 if one is missing or"
+            "Reads every file of the backups, and the rounds of a continuous one, and compares it with its checksum. Exits with 1 if one is missing or"
                     + " corrupt, and marks it, so that the next backup copies it again. Needs no server.",
             "With --json it prints an array of objects: " + BackupText.FIELDS + ", problems."
         },
