@@ -1,16 +1,16 @@
 package io.ternmq.backup;
 
-import io.ternmq.protocol.request.ErrorCode;
-import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.admin.ServerAdmin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.BackupAdmin;
+import io.ternmq.admin.ServerAdmin;
 import io.ternmq.backup.standby.Feed;
 import io.ternmq.backup.standby.Promotion;
 import io.ternmq.backup.standby.Standby;
 import io.ternmq.log.LogSettings;
+import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.catalog.Catalog;
 import java.io.IOException;

@@ -395,10 +395,7 @@ public final class StandbyPorts implements AutoCloseable {
     }
 
     private static String metrics(StandbyStatus now) {
-        return gauge(
-                        "ternmq_standby_lag_seconds",
-                        "Time whose sends a promotion would lose at most",
-                        now.lagMs() / 1e3)
+        return gauge("ternmq_standby_lag_seconds", "Time whose sends a promotion would lose at most", now.lagMs() / 1e3)
                 + gauge(
                         "ternmq_standby_data_timestamp_seconds",
                         "Time of the standby's newest entry",

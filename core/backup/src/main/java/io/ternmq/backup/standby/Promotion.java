@@ -96,7 +96,7 @@ public final class Promotion {
         } else if (claim.successor().equals(copy.fencedBy())) {
             return decide(copy, claim, true);
         }
-        return phase == StandbyPhase.DRAINING ? drain(claim) : deliver(copy, claim);
+        return phase == StandbyPhase.DRAINING ? drain() : deliver(copy, claim);
     }
 
     private boolean isChecked(StandbyCopy copy) throws IOException {
@@ -213,7 +213,7 @@ public final class Promotion {
         return null;
     }
 
-    private @Nullable Decision drain(Fence fence) throws IOException {
+    private @Nullable Decision drain() throws IOException {
         CopyProgress progress = follower.progress();
         long waitedMs = elapsedMs(phaseNs);
         boolean isSilent = progress.isSilent()

@@ -1,12 +1,12 @@
 package io.ternmq.backup.standby;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.io.UncheckedIOException;
 import io.ternmq.backup.Restore;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.concurrent.CancellationException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes a new copy from a backup. The current copy can still be promoted meanwhile. Only {@link #cancel} is

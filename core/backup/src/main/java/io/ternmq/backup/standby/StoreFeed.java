@@ -96,9 +96,9 @@ final class StoreFeed extends Feed {
         }
     }
 
-    private static boolean isLater(String history, String other) {
-        return BackupHistory.clusterIdOf(history) == BackupHistory.clusterIdOf(other)
-                && BackupHistory.timelineOf(history) > BackupHistory.timelineOf(other);
+    private static boolean isLater(String name, String earlier) {
+        return BackupHistory.clusterIdOf(name) == BackupHistory.clusterIdOf(earlier)
+                && BackupHistory.timelineOf(name) > BackupHistory.timelineOf(earlier);
     }
 
     /** Follows the promotions from a history on, and returns the latest history among them that has a backup. */
