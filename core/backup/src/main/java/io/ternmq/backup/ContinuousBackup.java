@@ -189,10 +189,14 @@ final class ContinuousBackup {
             storedMs = Math.min(storedMs, found.intactMs());
         } else if (found != null) {
             storedMs = 0;
-        } else if (storedMs == 0 && now.failure().isEmpty() && nowMs - startMs < SiteTiming.HEARTBEAT_MS) {
-            storedMs = startMs; // the store has not responded yet, and every restart would show as a peak
         }
         return Math.max(0, nowMs - (storedMs > 0 ? storedMs : state.lastOwnBackupMs(startMs)));
+    }
+
+    /** False while the store has not responded after a start, when {@link #lagMs} would show as a peak. */
+    boolean isLagKnown() {
+        RoundUpload.Status now = upload.status();
+        return now.storedMs() > 0 || !now.failure().isEmpty() || state.nowMs() - startMs > SiteTiming.HEARTBEAT_MS;
     }
 
     private String reason(RoundUpload.Status now) {
@@ -211,7 +215,8 @@ final class ContinuousBackup {
         RoundUpload.Status now = upload.status();
         String fenceProblem = fenceWatch.problem(LAG_MS_MAX);
         String text = null;
-        if (now.phase() != RoundUpload.Phase.REPLACED && (damage != null || isFailing(now) || lagMs() > LAG_MS_MAX)) {
+        boolean isBehind = damage != null || isFailing(now) || (isLagKnown() && lagMs() > LAG_MS_MAX);
+        if (isBehind && now.phase() != RoundUpload.Phase.REPLACED) {
             text = "is behind: " + reason(now);
         } else if (fenceProblem != null) {
             text = "cannot look for a fence, or record it: " + fenceProblem;

@@ -59,10 +59,8 @@ final class RoundAudit {
                 return new Damage(damaged.get(0), backupId, 0);
             }
         }
-        long reported = rounds.reportedGap();
-        if (reported != StoredRounds.NONE) {
-            suspects.add(Math.max(reported, firstNumber));
-        }
+        List<Long> reported = rounds.reportedGaps();
+        reported.forEach(number -> suspects.add(Math.max(number, firstNumber)));
         findMissingNames();
         for (; !suspects.isEmpty(); suspects.pollFirst()) {
             Damage gap = gapAt(suspects.first(), backup);
@@ -70,9 +68,7 @@ final class RoundAudit {
                 return gap;
             }
         }
-        if (reported != StoredRounds.NONE) { // only now, because the next leader or site may have to close the gap
-            rounds.deleteReportedGap();
-        }
+        rounds.deleteReportedGaps(reported); // only now, because the next leader or site may have to close the gap
         return null;
     }
 

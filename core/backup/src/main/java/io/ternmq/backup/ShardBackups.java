@@ -217,7 +217,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
                     .value(hasFailed ? 1 : 0);
         }
         ContinuousBackup rounds = continuous;
-        if (rounds != null) {
+        if (rounds != null && rounds.isLagKnown()) {
             metrics.gauge("ternmq_backup_lag_seconds", "Age of the oldest change that a restore would lack")
                     .value(TimeUnit.MILLISECONDS.toSeconds(rounds.lagMs()));
         }

@@ -1,7 +1,6 @@
 package io.ternmq.backup;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,18 +46,21 @@ public record StoredRounds(BackupStore store, String history) {
         for (String after = from <= 0 ? "" : name(from - 1); numbers.size() < countMax; ) {
             int wanted = Math.min(PAGE_NAMES, countMax - numbers.size());
             List<String> names = store.namesAfter(prefix(), after, wanted);
-            for (String name : names) {
-                String suffix = name.substring(prefix().length());
-                if (NUMBER.matcher(suffix).matches()) {
-                    numbers.add(Long.valueOf(suffix));
-                }
-                after = name;
-            }
+            numbers.addAll(numbersIn(names, prefix()));
             if (names.size() < wanted) {
                 break;
             }
+            after = names.get(wanted - 1);
         }
         return numbers;
+    }
+
+    private static List<Long> numbersIn(List<String> names, String prefix) {
+        return names.stream()
+                .map(name -> name.substring(prefix.length()))
+                .filter(NUMBER.asMatchPredicate())
+                .map(Long::valueOf)
+                .toList();
     }
 
     private long first(long from) throws IOException {
@@ -181,29 +183,31 @@ public record StoredRounds(BackupStore store, String history) {
         return found;
     }
 
-    /** Asks the site to check the rounds from this number on. It reads none again by itself, and lists only names. */
+    /**
+     * Asks the site to check the rounds from this number on, by the empty file {@code gap-HISTORY.NUMBER}. The site
+     * lists only their names by itself.
+     */
     public void reportGap(long number) {
         try {
-            boolean unused = store.create(GAP_PREFIX + history, digits(number).getBytes(StandardCharsets.US_ASCII));
+            boolean unused = store.create(gapPrefix() + digits(number), new byte[0]);
         } catch (IOException readOnly) {
             // The caller reports the gap to the operator too.
         }
     }
 
-    /** Returns the number of a {@link #reportGap}, or {@link #NONE}. An unreadable one counts as the first round. */
-    long reportedGap() throws IOException {
-        try {
-            String text = new String(store.get(GAP_PREFIX + history, PAGE_NAMES), StandardCharsets.US_ASCII);
-            return NUMBER.matcher(text).matches() ? Long.parseLong(text) : 0;
-        } catch (NoSuchFileException none) {
-            return NONE;
-        } catch (CorruptFileException corrupt) {
-            return 0;
-        }
+    private String gapPrefix() {
+        return GAP_PREFIX + history + ".";
     }
 
-    void deleteReportedGap() throws IOException {
-        store.delete(List.of(GAP_PREFIX + history));
+    List<Long> reportedGaps() throws IOException {
+        return numbersIn(store.namesAfter(gapPrefix(), "", PAGE_NAMES), gapPrefix());
+    }
+
+    void deleteReportedGaps(List<Long> numbers) throws IOException {
+        if (!numbers.isEmpty()) {
+            store.delete(
+                    numbers.stream().map(number -> gapPrefix() + digits(number)).toList());
+        }
     }
 
     /**

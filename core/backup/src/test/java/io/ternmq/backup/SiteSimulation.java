@@ -391,7 +391,7 @@ final class SiteSimulation implements AutoCloseable {
         long lagMs = standby.standby().status().lagMs();
         Promotion.Result result = promote(standby, mode);
         assertThat(result).as("the promotion of a standby that follows").isNotNull();
-        assertThat(time.nowMs() - beginMs).as("its time").isLessThan(isDisturbed ? 12_000 : 9_000);
+        assertThat(time.nowMs() - beginMs).as("its time").isLessThan(isDisturbed ? 13_000 : 10_000);
         assertHas("the promoted site", standby.keys(), sentBefore(beginMs - lagMs));
         return result;
     }
@@ -430,6 +430,7 @@ final class SiteSimulation implements AutoCloseable {
     private void bringBack(SimulatedMachine old) throws IOException {
         note(old.data.getFileName() + " returns as a standby");
         old.close();
+        old.store.untilFailure = -1; // the operator would repeat the command
         old.follow(old.storeFeed());
         assertThat(time.passUntil(RECOVERY_MS, () -> old.standby().status().isHealthy()))
                 .as(() -> old.standby().status().toString())

@@ -172,8 +172,9 @@ class TransactionRestoreTest {
             machine.follow(Feed.ofStore(() -> store, "", time::nowMs));
             assertThat(time.passUntil(5_000, () -> machine.standby().phase() == StandbyPhase.FOLLOWING))
                     .isTrue();
-            machine.close();
-            store.delete(store.list(StoredRounds.PREFIX).keySet());
+        }
+        store.delete(store.list(StoredRounds.PREFIX).keySet());
+        try (var machine = new SimulatedMachine(data, null, time)) {
             machine.follow(Feed.ofStore(() -> store, "", time::nowMs));
             assertThat(machine.promote(Promotion.Mode.FORCED).join().isPlanned())
                     .isFalse();

@@ -39,6 +39,7 @@ record CopyProgress(long completeMs, long completeNs, long heardNs, boolean isCl
 
     /** Returns whether the source has had no new round for longer than a running site pauses. */
     boolean isSilent() {
-        return isVerifiedSince(heardNs + TimeUnit.MILLISECONDS.toNanos((isClaimed ? 2 : 1) * SiteTiming.SILENCE_MS));
+        long pauseMsMax = SiteTiming.SILENCE_MS + (isClaimed ? SiteTiming.HEARTBEAT_MS : 0);
+        return isVerifiedSince(heardNs + TimeUnit.MILLISECONDS.toNanos(pauseMsMax));
     }
 }
