@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.ternmq.broker.core.CreationRules;
+import io.ternmq.log.LogSettings;
+import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.protocol.message.BatchBody;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
@@ -19,7 +21,12 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.SendRequest;
+import io.ternmq.shard.PartitionEpochs;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.ShardLog;
+import io.ternmq.shard.ShardSettings;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -106,6 +113,47 @@ class SendAndPullTest {
                 .hasSize(2);
         assertThat(records(client.ask(RequestCode.PULL_MESSAGE, BrokerFixture.pullFields("g", "orders", 0, 1))))
                 .hasSize(1);
+    }
+
+    @Test
+    void aConsumerThatBringsItsOffsetFromALostSiteSkipsNothing(@TempDir Path site) throws IOException {
+        Map<String, Object> commit = new HashMap<>(Map.of("consumerGroup", "g", "topic", "orders", "queueId", 0));
+        try (var before = new BrokerFixture(site)) {
+            TestClient producer = before.connect();
+            BrokerFixture.send(producer, "orders", 0, "kept", Map.of());
+            commit.put("commitOffset", 1);
+            producer.ask(RequestCode.UPDATE_CONSUMER_OFFSET, commit);
+        }
+        var settings = ShardSettings.of(LogSettings.defaults(), ShardSettings.Flush.ASYNC);
+        try (ShardLog log = ShardLog.open(settings, DiskDirectory.open(site), () -> 0, ShardListener.NO_OP)) {
+            PartitionEpochs.markTruncated(log, false);
+        }
+
+        try (var after = new BrokerFixture(site)) {
+            TestClient moved = after.connect();
+            for (String body : List.of("first", "second", "third")) {
+                BrokerFixture.send(moved, "orders", 0, body, Map.of());
+            }
+            commit.put("commitOffset", 3);
+            assertThat(moved.ask(RequestCode.UPDATE_CONSUMER_OFFSET, commit).remark())
+                    .contains("from before a failover");
+            for (int offset : List.of(3, 9)) {
+                RemotingFrame stale =
+                        moved.ask(RequestCode.PULL_MESSAGE, BrokerFixture.pullFields("g", "orders", 0, offset));
+                assertThat(stale.code()).isEqualTo(ResponseCode.PULL_OFFSET_MOVED);
+                assertThat(stale.getLong("nextBeginOffset")).isOne();
+            }
+            assertThat(records(moved.ask(RequestCode.PULL_MESSAGE, BrokerFixture.pullFields("g", "orders", 0, 1))))
+                    .hasSize(3);
+            assertThat(moved.ask(RequestCode.UPDATE_CONSUMER_OFFSET, commit).code())
+                    .isEqualTo(ResponseCode.SUCCESS);
+
+            for (String group : List.of("g", "new")) {
+                assertThat(records(after.connect()
+                                .ask(RequestCode.PULL_MESSAGE, BrokerFixture.pullFields(group, "orders", 0, 3))))
+                        .hasSize(1);
+            }
+        }
     }
 
     @Test

@@ -69,7 +69,6 @@ enum Deployment {
             Workload.KAFKA_TRANSACTIONS,
             Workload.ARCHIVE);
 
-    /** RocketMQ's consumers lease their messages there, which they cannot do in order. */
     private static final Set<Workload> OF_OUTBOX_SITES =
             Set.of(Workload.REMOTING, Workload.OUTBOX, Workload.DELAYS, Workload.DEDUPLICATION, Workload.ARCHIVE);
 

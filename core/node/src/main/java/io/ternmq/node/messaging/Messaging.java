@@ -45,6 +45,7 @@ import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
+import io.ternmq.shard.catalog.EpochPage;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.lease.LaneMember;
@@ -57,6 +58,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -609,6 +611,12 @@ public final class Messaging {
 
     public EpochHistory epochs(Caller caller, LocalShard shard, String topic, int queueId) {
         return consume(shard).offsets().epochs(shard.client(caller), topic, queueId);
+    }
+
+    /** Returns from where a queue has begun to reuse offsets in the last day, as after a failover; null if it has not. */
+    public EpochHistory.@Nullable Start recentlyReused(LocalShard shard, String topic, int queueId) {
+        long sinceMs = shard.timeMs() - TimeUnit.DAYS.toMillis(1);
+        return EpochPage.truncatedSince(shard.broker().catalog().table(), topic, queueId, sinceMs);
     }
 
     /** Returns where a consumer continues that reached an offset during an epoch, which is negative if it is unknown. */

@@ -40,6 +40,20 @@ public record EpochPage(int epoch, long startedMs, List<EpochHistory> queues) {
         return page != null && index < page.queues.size() ? page.queues.get(index) : EpochHistory.of(first.epoch);
     }
 
+    /**
+     * Returns the start of the queue's current epoch, if the log lost its end after a log time. Returns null otherwise,
+     * and for a topic that was empty then, which cannot be told from a new one.
+     */
+    public static EpochHistory.@Nullable Start truncatedSince(
+            StateTable table, String topic, int queueId, long timeMs) {
+        EpochPage first = first(table, topic);
+        if (first == null || timeMs >= first.startedMs || first.queues.isEmpty()) {
+            return null;
+        }
+        List<EpochHistory.Start> starts = history(table, topic, queueId).starts();
+        return starts.get(starts.size() - 1);
+    }
+
     /** Returns the queue's first offset that may have been reused since a log time, or {@link Long#MAX_VALUE}. */
     public static long firstReusedSince(StateTable table, String topic, int queueId, long timeMs) {
         EpochPage first = first(table, topic);

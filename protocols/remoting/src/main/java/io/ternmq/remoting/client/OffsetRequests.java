@@ -11,6 +11,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.PulledPositions;
+import io.ternmq.remoting.connection.StaleOffsets;
 import java.util.function.Consumer;
 
 /** Handles consumers' requests for committed offsets and queue offsets. */
@@ -24,15 +25,37 @@ public final class OffsetRequests {
         String topic = request.getRequired("topic");
         int queueId = request.getInt("queueId");
         long given = request.getLong("commitOffset");
+        var queue = new PulledPositions.Queue(group, topic, queueId);
         int epoch = request.getInt(
-                EpochHistory.FIELD,
-                exchange.connection()
-                        .pulledPositions()
-                        .epochOfCommit(new PulledPositions.Queue(group, topic, queueId), given));
-        long offset =
-                exchange.messaging().validOffset(exchange.connection(), exchange.shard(), topic, queueId, given, epoch);
-        exchange.messaging()
-                .commit(exchange.connection(), exchange.shard(), group, topic, queueId, offset, exchange.thenSucceed());
+                EpochHistory.FIELD, exchange.connection().pulledPositions().epochOfCommit(queue, given));
+        if (request.get(EpochHistory.FIELD) != null || epoch != EpochHistory.NO_EPOCH) {
+            commit(exchange, queue, given, epoch);
+            return;
+        }
+        StaleOffsets.findEpoch(exchange, queue, given, earlier -> {
+            if (earlier == EpochHistory.NO_EPOCH) {
+                commit(exchange, queue, given, earlier);
+            } else { // an operator's tool sends the same request, and must not be told that it has succeeded
+                exchange.respond(
+                        ResponseCode.SYSTEM_ERROR,
+                        "commitOffset: " + given + " may be from before a failover or a restore, and would skip"
+                                + " messages (expected: a pull first, or 'tern group reset')");
+            }
+        });
+    }
+
+    private static void commit(Exchange exchange, PulledPositions.Queue queue, long given, int epoch) {
+        Messaging messaging = exchange.messaging();
+        long offset = messaging.validOffset(
+                exchange.connection(), exchange.shard(), queue.topic(), queue.queueId(), given, epoch);
+        messaging.commit(
+                exchange.connection(),
+                exchange.shard(),
+                queue.group(),
+                queue.topic(),
+                queue.queueId(),
+                offset,
+                exchange.thenSucceed());
     }
 
     /**

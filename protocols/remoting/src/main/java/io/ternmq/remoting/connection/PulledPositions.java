@@ -43,6 +43,10 @@ public final class PulledPositions {
         this.countMax = countMax;
     }
 
+    boolean has(Queue queue) {
+        return positions.containsKey(queue);
+    }
+
     /** Returns the epoch in which the client was told to pull here. An offset of its own choice has none. */
     public int epochOfPull(Queue queue, long offset) {
         Position last = positions.get(queue);

@@ -14,6 +14,8 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.PulledPositions;
 import io.ternmq.remoting.connection.RemotingHandler;
+import io.ternmq.remoting.connection.StaleOffsets;
+import java.util.function.IntConsumer;
 
 /** Handles pull requests, which read messages by offset. */
 public final class RemotingPullHandler implements RemotingHandler {
@@ -39,16 +41,21 @@ public final class RemotingPullHandler implements RemotingHandler {
                 : exchange.connection().pulledPositions().epochOfPull(queue, pull.queueOffset());
         int codecs = isOwnClient ? request.getInt(BatchCompression.FIELD, 0) : 0;
         String zone = request.get(PullRedirect.ZONE);
-        subscriptions.find(
+        IntConsumer read = validIn -> subscriptions.find(
                 exchange,
                 pull,
                 subscription -> exchange.messaging()
                         .read(
                                 exchange.connection(),
                                 exchange.shard(),
-                                toRead(pull, subscription).epoch(epoch),
+                                toRead(pull, subscription).epoch(validIn),
                                 new PullResponseBuilder(
                                         exchange, queue, pull.queueOffset(), isOwnClient, codecs, zone)));
+        if (isOwnClient || epoch != EpochHistory.NO_EPOCH) {
+            read.accept(epoch);
+        } else {
+            StaleOffsets.findEpoch(exchange, queue, pull.queueOffset(), read);
+        }
     }
 
     private static Read toRead(PullRequest pull, TopicSubscription subscription) {

@@ -40,9 +40,6 @@ import org.apache.rocketmq.remoting.protocol.route.BrokerData;
 
 /** RocketMQ's classic Java client. It refreshes its routes and sends heartbeats more often than by default. */
 public final class RemotingClient implements Client {
-    /** A system property that makes every consumer use POP. One that reads by offset would skip reused offsets. */
-    public static final String ALWAYS_POPS = "checker.always-pops";
-
     private static final int PORT = 10_911;
     private static final int REFRESH_MS = 2_000;
     private static final int ADMIN_TIMEOUT_MS = 5_000;
@@ -145,12 +142,8 @@ public final class RemotingClient implements Client {
     }
 
     @Override
-    public void subscribe(Subscriber subscriber) throws Exception {
-        if (Boolean.getBoolean(ALWAYS_POPS)) {
-            pop(subscriber);
-        } else {
-            start(subscriber, false);
-        }
+    public void subscribe(Subscriber subscriber) throws MQClientException {
+        start(subscriber, false);
     }
 
     /** Switches the group to POP, and starts a consumer. */

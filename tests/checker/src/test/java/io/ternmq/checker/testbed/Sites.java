@@ -1,7 +1,6 @@
 package io.ternmq.checker.testbed;
 
 import io.ternmq.checker.client.KafkaClient;
-import io.ternmq.checker.client.RemotingClient;
 import io.ternmq.checker.client.Rest;
 import io.ternmq.checker.history.Operation;
 import io.ternmq.checker.history.Outcome;
@@ -45,7 +44,6 @@ public final class Sites {
                 .mapToObj(number -> testbed.add("entrance" + number, 100 + number))
                 .toList();
         target.clients().forEach(client -> client.addJvmOption("-D" + KafkaClient.REBOOTSTRAP_MS + "=5000"));
-        target.clients().forEach(client -> client.addJvmOption("-D" + RemotingClient.ALWAYS_POPS + "=true"));
     }
 
     /** Returns the addresses that clients know, as machines that run nothing. */
