@@ -90,23 +90,21 @@ final class RoundWriter {
             return Result.CURRENT;
         }
         heartbeatMs = nowMs;
-        // A fenced site leaves the next number to its successor, and only looks whether the store has changed.
-        boolean isDone = isIdle && isFenced.getAsBoolean();
+        if (isIdle && isFenced.getAsBoolean()) {
+            forgetPosition(); // the next number is the successor's, so the site only reads its last round again
+            return Result.CURRENT;
+        }
         // The previous round is missing if the store has lost it, or if another one is mounted in its place.
         boolean isInPlace = ends == null || rounds.store().exists(rounds.name(nextNumber - 1));
-        String name = rounds.name(nextNumber);
-        if (!isInPlace
-                || (isDone ? rounds.store().exists(name) : !rounds.store().create(name, round.encode()))) {
+        if (!isInPlace || !rounds.store().create(rounds.name(nextNumber), round.encode())) {
             forgetPosition();
             return Result.BACKLOG;
         }
+        claim.onStored();
+        reader.onStored(round);
+        nextNumber++;
         ends = round.ends();
-        if (!isDone) {
-            claim.onStored();
-            reader.onStored(round);
-            nextNumber++;
-            isSettled = round.isSettled();
-        }
+        isSettled = round.isSettled();
         return round.isComplete() ? Result.CURRENT : Result.BACKLOG;
     }
 

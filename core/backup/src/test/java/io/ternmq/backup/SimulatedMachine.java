@@ -160,7 +160,8 @@ public final class SimulatedMachine implements AutoCloseable {
         standby = Standby.open(
                 data,
                 feed,
-                new Standby.Surroundings(SHARDS, offered -> offered, catalog -> {}, workers, time::nowMs, time::nowNs));
+                new Standby.Surroundings(
+                        SHARDS, offered -> offered, (logs, catalog) -> {}, workers, time::nowMs, time::nowNs));
         started.set(standby);
         time.repeat(isAlive, () -> Math.min(step(), 200));
     }

@@ -448,6 +448,9 @@ final class SiteSimulation implements AutoCloseable {
         SimulatedMachine standby = oneOf(standbys);
         boolean isBeforeCommand = random.nextBoolean();
         if (isBeforeCommand) {
+            standby.store.isDown = true;
+            isBusy = true;
+            time.pass(2_000);
             damageUnread(standby);
         } else {
             time.after(random.nextInt(2_000), this::damage);

@@ -91,7 +91,7 @@ final class StandbyRun implements AutoCloseable {
                 new Standby.Surroundings(
                         plan.node().firstShard().storage(),
                         this::loadKey,
-                        plan.node().exposure()::requireUsersForData,
+                        plan::requireServable,
                         threads,
                         context.clock(),
                         context.nanoClock()));
@@ -125,7 +125,7 @@ final class StandbyRun implements AutoCloseable {
                 }
                 if (!hasData && standby.catalog().isPresent()) {
                     hasData = true; // the operator learns now, and not at a failover, that the server would not start
-                    standby.catalog().ifPresent(plan.node().exposure()::requireUsersForData);
+                    standby.requireServable();
                 }
                 standby.await(Math.min(pauseMs, STOP_POLL_MS));
             }

@@ -48,8 +48,12 @@ public final class SettingsByShard {
      *     directory has fewer shards than configured
      */
     public static int standaloneCount(ServerConfig config) {
+        return standaloneCount(config, Path.of(config.get(ServerSetting.DATA_DIR)));
+    }
+
+    /** Like {@link #standaloneCount(ServerConfig)}, for logs that are in another directory as yet. */
+    public static int standaloneCount(ServerConfig config, Path data) {
         int configured = config.get(ServerSetting.SHARDS);
-        Path data = Path.of(config.get(ServerSetting.DATA_DIR));
         int stored = DataDirectory.shards(data).size();
         int count = Math.max(configured, stored);
         if (count > 1) {

@@ -1,6 +1,7 @@
 package io.ternmq.server.settings;
 
 import io.ternmq.backup.BackupStore;
+import io.ternmq.shard.catalog.Catalog;
 import java.nio.file.Path;
 
 /**
@@ -12,7 +13,8 @@ import java.nio.file.Path;
  * @param trust a file or {@code java}; empty for plain text
  * @param node what the standby becomes, which is validated at the standby's start
  */
-public record StandbyPlan(String source, String history, String credentials, String trust, NodePlan node) {
+public record StandbyPlan(
+        String source, String history, String credentials, String trust, NodePlan node, ServerConfig config) {
     /** @throws SettingException if settings conflict, or one refers to a file or address that is unusable */
     public static StandbyPlan of(ServerConfig config) {
         var plan = new StandbyPlan(
@@ -20,7 +22,8 @@ public record StandbyPlan(String source, String history, String credentials, Str
                 config.get(ServerSetting.STANDBY_HISTORY),
                 config.get(ServerSetting.STANDBY_CREDENTIALS),
                 config.get(ServerSetting.STANDBY_TRUST),
-                NodePlan.of(config));
+                NodePlan.of(config),
+                config);
         if (!config.get(ServerSetting.STORE_URL).isEmpty()) {
             throw new SettingException("standby.source: set (expected: empty, since store.url is set)");
         }
@@ -45,6 +48,18 @@ public record StandbyPlan(String source, String history, String credentials, Str
     /** Returns whether the source is the first site itself. */
     public boolean isSite() {
         return source.matches("(tern|https?)://.*");
+    }
+
+    /**
+     * Throws if the promoted server would refuse to start, because the first site would be fenced by then.
+     *
+     * @param logs the directory of the standby's copy
+     */
+    public void requireServable(Path logs, Catalog metadata) {
+        node.exposure().requireUsersForData(metadata);
+        if (!ServerSetting.isInCluster(config)) {
+            ListenPorts.checkDistinct(config, SettingsByShard.standaloneCount(config, logs), false);
+        }
     }
 
     public Path data() {

@@ -100,12 +100,17 @@ public final class Promotion {
     }
 
     private boolean isChecked(StandbyCopy copy) throws IOException {
-        surroundings.servable().accept(copy.logs().get(0).catalog());
+        surroundings
+                .servable()
+                .accept(readiness.copy().directory().copy(), copy.logs().get(0).catalog());
         CopyProgress progress = follower.progress();
-        if (follower.gap().isEmpty() && !progress.isVerifiedSince(phaseNs) && !isSourceUnreadable()) {
-            return false;
+        boolean hasLastRound = readiness.isFencedByThis() && copy.fencedBy() != null;
+        if (!hasLastRound) {
+            if (follower.gap().isEmpty() && !progress.isVerifiedSince(phaseNs) && !isSourceUnreadable()) {
+                return false;
+            }
+            requireForce(readiness.obstacle());
         }
-        requireForce(readiness.obstacle());
         readiness.copy().checkKey(new byte[0]);
         requireForce(readiness.copy().lacksKey() ? Readiness.LACKS_KEY : "");
         if (mode == Mode.PLANNED && progress.completeMs() == completeMsBefore && !readiness.isFencedByThis()) {
@@ -239,7 +244,8 @@ public final class Promotion {
     /** @param problem empty for none */
     private void requireForce(String problem) throws IOException {
         if (!problem.isEmpty() && mode != Mode.FORCED) {
-            throw new IOException("not promoted" + (claim == null ? ", and nothing has changed: " : ": ") + problem
+            throw new IOException("not promoted"
+                    + (claim == null && !readiness.isFencedByThis() ? ", and nothing has changed: " : ": ") + problem
                     + ". " + dataTime() + "; to promote that anyway, pass --force");
         }
     }

@@ -21,7 +21,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -53,12 +53,12 @@ public final class Standby implements AutoCloseable {
 
     /**
      * @param workers runs the calls that wait for the feed, each on a thread of its own
-     * @param servable throws if a server with this catalog would refuse to start
+     * @param servable throws if a server would refuse to start with these logs and this metadata
      */
     public record Surroundings(
             ShardSettings shards,
             StandbyKey key,
-            Consumer<Catalog> servable,
+            BiConsumer<Path, Catalog> servable,
             Executor workers,
             EpochClock clock,
             NanoClock nanoClock) {}
@@ -187,6 +187,13 @@ public final class Standby implements AutoCloseable {
     public Optional<Catalog> catalog() {
         return Optional.ofNullable(copy.peek())
                 .map(current -> current.logs().get(0).catalog());
+    }
+
+    /** Throws what {@link Surroundings#servable} throws for the copy, if there is one. */
+    public void requireServable() {
+        catalog()
+                .ifPresent(metadata ->
+                        surroundings.servable.accept(copy.directory().copy(), metadata));
     }
 
     /** Thread-safe. The lag grows even while the standby's thread waits for its disk. */

@@ -215,7 +215,7 @@ final class Server implements AutoCloseable {
         var surroundings = new Standby.Surroundings(
                 EngineSettings.shard(settings()),
                 offered -> key.reload(),
-                catalog -> {},
+                (logs, catalog) -> {},
                 Runnable::run,
                 clock,
                 SystemNanoClock.INSTANCE);

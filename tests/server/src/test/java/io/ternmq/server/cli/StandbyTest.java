@@ -99,6 +99,15 @@ class StandbyTest {
         try (var second = standby("b");
                 var first = ServerFixture.start(folder.resolve("a"), continuous())) {
             awaitBody(second, first, "before");
+            try (var unfit = new InProcessStandby(
+                    folder.resolve("c"),
+                    store,
+                    continuous(
+                            "server.shards=2",
+                            "broker.port=" + NodePorts.find(1).get(0),
+                            "grpc.enabled=false"))) {
+                assertThatThrownBy(unfit::server).hasMessageContaining("server.shards: 2 (expected: 1");
+            }
             Path away = Files.move(store, folder.resolve("away"));
             Files.createFile(store);
 
