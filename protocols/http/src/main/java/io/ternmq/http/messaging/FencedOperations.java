@@ -37,7 +37,7 @@ public final class FencedOperations {
         HttpConnection connection = call.request().connection();
         if (call.request().version() == HttpVersion.HTTP_2) {
             call.problem(PROBLEM);
-            connection.goAway(0); // its other requests still get their responses
+            var unused = connection.shutdown(); // its other requests still get their responses
         } else {
             call.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
             call.problem(PROBLEM);
