@@ -206,7 +206,7 @@ class HeldBacklogTest {
     void aFirstCommitIsConsumptionOnlyIfTheFirstMessageWasReadAfterTheGroupAsked(boolean isReadAfterwards) {
         Topic topic = shard.ask(ShardFixture.put("jobs", 1, CONSUMED));
         fill("jobs", 5);
-        shard.shard().firstReads().onRead(topic.queueNo(0), true, shard.clock.time()); // somebody looks
+        shard.shard().firstReads().onRead(topic.queueNo(0), true, shard.clock.time()); // an operator looks
         shard.<Long>ask(outcome ->
                 StateCommand.read(outcome, decision -> FirstStarts.askForOffset(decision, "billing", "jobs", 0)));
         shard.shard().firstReads().onRead(topic.queueNo(0), isReadAfterwards, shard.clock.time());

@@ -120,7 +120,7 @@ final class StandbyControl implements Closeable {
                 client.getOutputStream().write(respond(words[1], handler).getBytes(UTF_8));
             }
         } catch (IOException gone) {
-            // A promotion goes on without its command.
+            // A promotion continues without its command.
         } finally {
             connections.release();
         }
@@ -180,7 +180,7 @@ final class StandbyControl implements Closeable {
                 + " runs in a container, run this command in that container");
     }
 
-    /** Lets the responses that are under way end first, because the process may exit next. */
+    /** Lets the responses in flight end first, because the process may exit next. */
     @Override
     public void close() throws IOException {
         try (lock) {

@@ -123,7 +123,7 @@ public final class Promotion {
         return true;
     }
 
-    /** Returns false while a read may still succeed, and true if the promotion goes on without one. */
+    /** Returns false while a read may still succeed, and true if the promotion continues without one. */
     private boolean isSourceUnreadable() throws IOException {
         long quietMs =
                 Math.min(elapsedMs(phaseNs), elapsedMs(follower.progress().heardNs()));

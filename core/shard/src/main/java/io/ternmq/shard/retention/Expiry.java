@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes expired messages by advancing the first offsets of their queues. It is active while a topic has its own
- * retention, or expired segments hold messages that somebody is owed. Then
+ * retention, or expired segments hold messages that a consumer is owed. Then
  * segments are not deleted by age, so this class expires the messages of all topics. Shard thread only, except
  * {@link #survey}.
  */

@@ -41,7 +41,7 @@ public final class GroupHolds {
         this.progress = progress;
     }
 
-    /** Returns whether the topic's messages wait for somebody even if no group consumes it. */
+    /** Returns whether the topic's messages wait for a consumer even if no group consumes it. */
     static boolean keepsUnresolved(String topic) {
         return Names.isDeadLetterTopic(topic) || topic.equals(Names.UNDELIVERED_TOPIC);
     }
