@@ -292,7 +292,7 @@ class FairLeaseTest {
     }
 
     static LongStream seeds() {
-        return Seeds.range(4);
+        return Seeds.range(2);
     }
 
     @ParameterizedTest

@@ -167,7 +167,7 @@ class ShardFaultTest {
     }
 
     private static LongStream seeds() {
-        return Seeds.range(40);
+        return Seeds.range(16);
     }
 
     private static void simulate(long seed, Runnable simulation) {

@@ -8,13 +8,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class StorageModelTest {
-    /** Each of these has once failed. */
     static LongStream fixedSeeds() {
-        return Seeds.isFirstGiven() ? Seeds.range(1) : LongStream.of(1, 2, 3, 4, 9, 96_125);
+        return Seeds.isFirstGiven() ? Seeds.range(1) : LongStream.of(1, 96_125);
     }
 
+    /** The first four have once failed, as have the fixed seeds. */
     static LongStream manySeeds() {
-        return Seeds.range(100);
+        return LongStream.concat(LongStream.of(2, 3, 4, 9), Seeds.range(100)).distinct();
     }
 
     @ParameterizedTest(name = "seed {0}")

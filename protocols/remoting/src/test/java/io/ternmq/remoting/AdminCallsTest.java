@@ -231,7 +231,18 @@ class AdminCallsTest {
     }
 
     @Test
+    @Tag("short-form")
     void damagedCallsGetAResponseAndLeaveTheShardRunning() {
+        sendDamagedCalls(400);
+    }
+
+    @Test
+    @Tag("soak")
+    void manyMoreDamagedCallsGetAResponse() {
+        sendDamagedCalls(2_000);
+    }
+
+    private void sendDamagedCalls(int count) {
         List<byte[]> valid = List.of(
                 request("topics.replace", new TopicAdmin.Settings("t", 1, 1, 6, false, Map.of("a", "b"))),
                 request("offsets.forceReset", "billing", new OffsetAdmin.Target("orders", 1, null, null, 0L), true),
@@ -241,7 +252,7 @@ class AdminCallsTest {
                         new GroupAdmin.Change(true, null, null, 1, GroupAdmin.Backoff.of(List.of(5L)), Map.of())),
                 request("deadLetters.redriveAt", "billing", new DeadLetterAdmin.Batch(List.of(0L, 1L))));
         var random = new Random(SEED);
-        for (int i = 0; i < 2_000; i++) {
+        for (int i = 0; i < count; i++) {
             byte[] bytes = valid.get(i % valid.size()).clone();
             bytes[random.nextInt(bytes.length)] = (byte) (random.nextBoolean() ? random.nextInt(10) : random.nextInt());
 
@@ -258,7 +269,18 @@ class AdminCallsTest {
     }
 
     @Test
+    @Tag("short-form")
     void extremeArgumentsCauseNoInternalError() {
+        callWithExtremeArguments(8);
+    }
+
+    @Test
+    @Tag("soak")
+    void manyMoreExtremeArgumentsCauseNoInternalError() {
+        callWithExtremeArguments(30);
+    }
+
+    private void callWithExtremeArguments(int callsPerOperation) {
         // The fixture has neither alerts nor a data directory, and a user would end this client's access.
         List<AdminOperation> operations = AdminOperation.all().stream()
                 .filter(operation -> !operation.name().matches("(alerts|definitions|monitor|accounts)[.].*"))
@@ -271,7 +293,7 @@ class AdminCallsTest {
             call("groups.put", "orders", new GroupAdmin.Change(null, null, null, 3, null, null));
             call("topics.put", "%DLQ%orders", new TopicAdmin.Change(1, null, null, true, true, null));
             BrokerFixture.send(client, "orders", 0, "body", Map.of("KEYS", "orders"));
-            for (int i = 0; i < 30; i++) {
+            for (int i = 0; i < callsPerOperation; i++) {
                 Object[] arguments = Stream.of(operation.method().getGenericParameterTypes())
                         .map(type -> extreme(type, random))
                         .toArray();

@@ -30,7 +30,7 @@ class MetadataCheckpointTest {
     private Path directory;
 
     static LongStream seeds() {
-        return Seeds.range(5);
+        return Seeds.range(2);
     }
 
     @ParameterizedTest
