@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -88,6 +89,7 @@ class SpringKafkaTest {
     }
 
     @Test
+    @Tag("soak")
     void noRecordIsLostOrDuplicatedWhenTheLeaderIsKilled() throws Exception {
         List<ServerProcess> nodes = ServerProcess.startCluster(3, Map.of());
         String address = nodes.stream().map(ServerProcess::kafkaAddress).collect(Collectors.joining(","));

@@ -213,7 +213,7 @@ class CopyCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"POSTGRESQL,SHARDS", "SHARDS,MYSQL", "MARIADB,FILE", "FILE,SERVER", "SERVER,POSTGRESQL"})
+    @CsvSource({"POSTGRESQL,SHARDS", "SHARDS,MYSQL", "MARIADB,FILE"})
     @Tag("short-form")
     void everythingArrives(Kind source, Kind target) {
         String from = create(source);

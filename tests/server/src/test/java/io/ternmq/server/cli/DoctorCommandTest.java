@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -105,6 +106,7 @@ class DoctorCommandTest {
     }
 
     @Test
+    @Tag("soak")
     void checksEveryNodeOfAClusterAndNamesTheOneThatIsDown() throws Exception {
         List<Integer> ports = NodePorts.find(3);
         List<ClusteredServer> nodes = ports.stream()

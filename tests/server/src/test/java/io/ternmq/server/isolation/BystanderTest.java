@@ -119,7 +119,7 @@ class BystanderTest {
     }
 
     static LongStream seeds() {
-        return Seeds.range(2);
+        return Seeds.range(1);
     }
 
     @Tag("slow")

@@ -221,6 +221,7 @@ class KafkaAppendTest {
     }
 
     @Test
+    @Tag("soak")
     void failoverStoresEachRecordOnceAndInOrder(@TempDir Path folder) throws Exception {
         List<String> values =
                 IntStream.range(0, 3_000).mapToObj(Integer::toString).toList();

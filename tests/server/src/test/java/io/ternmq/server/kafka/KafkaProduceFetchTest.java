@@ -204,7 +204,7 @@ class KafkaProduceFetchTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("soak")
     void clientsFollowTheLeadersOfACluster(@TempDir Path folder) throws Exception {
         try (KafkaSetup cluster = KafkaSetup.cluster(folder, 3);
                 TernMQ admin = PatientClient.open(cluster.url())) {

@@ -557,6 +557,7 @@ class KafkaShareGroupTest {
     }
 
     @Test
+    @Tag("soak")
     void failoverLosesNoRecord(@TempDir Path folder) throws Exception {
         List<String> sent = numbers("", 2_000);
         Set<String> values = new HashSet<>();

@@ -188,6 +188,7 @@ class KafkaTopicSettingsTest {
     }
 
     @Test
+    @Tag("soak")
     void aClusterListsItsReplicasAndStaysCompactedWithoutItsLeader(@TempDir Path folder) throws Exception {
         try (var cluster = KafkaSetup.cluster(folder, 1);
                 Admin client = Admin.create(cluster.clientSettings())) {
