@@ -1,6 +1,7 @@
 package io.ternmq.admin;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -132,8 +133,50 @@ public interface BackupAdmin {
      * @param predecessor the id of the site that it has replaced; empty for none
      * @param abandonedHistory the history that the last unplanned promotion has left; empty for none
      * @param branchTimesMs by shard, the log time until which this site has every message of that history
+     * @param earlierBranches those of the unplanned promotions before the last, oldest first; null for none
      */
-    record Site(String id, String predecessor, String abandonedHistory, List<Long> branchTimesMs) {}
+    record Site(
+            String id,
+            String predecessor,
+            String abandonedHistory,
+            List<Long> branchTimesMs,
+            @Nullable List<Branch> earlierBranches) {
+        /** Returns where this site's log has left other histories, oldest first. */
+        public List<Branch> branches() {
+            List<Branch> all = new ArrayList<>(earlierBranches == null ? List.of() : earlierBranches);
+            if (!abandonedHistory.isEmpty()) {
+                all.add(new Branch(abandonedHistory, branchTimesMs));
+            }
+            return all;
+        }
+
+        /**
+         * Returns the branches that limit what this site's log shares with that of another site. The earliest counts.
+         *
+         * @param history the other log's
+         * @param ofOther the other site's own {@link #branches}
+         * @return none if the logs have no history in common that this site remembers
+         */
+        public List<Branch> branchesFrom(String history, List<Branch> ofOther) {
+            List<Branch> found = List.of();
+            for (Branch own : branches()) {
+                if (own.history.equals(history)) {
+                    return List.of(own);
+                }
+                for (Branch other : ofOther) {
+                    found = other.history.equals(own.history) ? List.of(own, other) : found;
+                }
+            }
+            return found;
+        }
+    }
+
+    /**
+     * Where an unplanned promotion has left a history.
+     *
+     * @param timesMs by shard, the log time until which the promoted site has every message of that history
+     */
+    record Branch(String history, List<Long> timesMs) {}
 
     /**
      * The end of a shard's log. The components are those of {@link PinnedLog}.

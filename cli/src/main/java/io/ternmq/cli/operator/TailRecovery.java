@@ -1,6 +1,7 @@
 package io.ternmq.cli.operator;
 
 import io.ternmq.TernMQ;
+import io.ternmq.admin.BackupAdmin.Branch;
 import io.ternmq.admin.BackupAdmin.Site;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.command.CommandContext;
@@ -22,7 +23,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the messages that a replaced site has stored after its standby's last round, and appends them to the new site.
@@ -40,11 +40,11 @@ public final class TailRecovery implements AutoCloseable {
 
     /**
      * @param shards for each shard of the replaced site, a directory that an embedded queue can open
-     * @param branches the sites whose branch times limit what both logs share; the earliest counts
+     * @param branches they limit what both logs share; the earliest counts
      * @param history the name of the new site's history
      */
     public TailRecovery(
-            CommandContext context, ServerOptions server, List<Path> shards, List<Site> branches, String history)
+            CommandContext context, ServerOptions server, List<Path> shards, List<Branch> branches, String history)
             throws IOException {
         this.progress = shards.get(0).resolve("appended-to-" + NameEscaping.escape(history));
         if (Files.exists(progress)) {
@@ -68,10 +68,11 @@ public final class TailRecovery implements AutoCloseable {
         }
     }
 
-    /** Returns the site that a kept log belongs to; null if it has none. */
-    public static @Nullable Site siteOf(Path metadataShard) {
+    /** Returns where a kept log has left other histories. */
+    public static List<Branch> branchesOf(Path metadataShard) {
         try (TernMQ queue = open(metadataShard)) {
-            return EngineMQ.engineOf(queue).serverAdmin().backups().site();
+            Site site = EngineMQ.engineOf(queue).serverAdmin().backups().site();
+            return site == null ? List.of() : site.branches();
         }
     }
 
@@ -80,9 +81,9 @@ public final class TailRecovery implements AutoCloseable {
     }
 
     /** A shard without a time of its own was added after the metadata shard's. */
-    private static long branchTimeMs(List<Site> branches, int shard) {
+    private static long branchTimeMs(List<Branch> branches, int shard) {
         return branches.stream()
-                .map(Site::branchTimesMs)
+                .map(Branch::timesMs)
                 .mapToLong(timesMs -> timesMs.get(shard < timesMs.size() ? shard : 0))
                 .min()
                 .orElseThrow();

@@ -83,7 +83,10 @@ public final class BackupCatalog {
             String history = backup.summary == null ? null : backup.summary.history();
             RoundsAsBackup.Gap gap = history != null && seen.add(history) ? rounds.gap(history) : null;
             List<String> problems = new ArrayList<>(backup.problems);
-            if (history != null && gap != null) {
+            if (history != null && gap != null && seen.size() > 1) {
+                problems.add("the earlier history " + history + " has a gap: " + gap.reason() + ". Once you no longer"
+                        + " need that history, run 'tern backup prune DEST --history " + history + " --keep 0'");
+            } else if (history != null && gap != null) {
                 problems.add("the continuous backup has a gap, which the next backup closes: " + gap.reason());
                 gaps.put(history, gap.number());
             }

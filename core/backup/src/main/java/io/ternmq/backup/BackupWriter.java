@@ -11,7 +11,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -230,7 +230,7 @@ public final class BackupWriter {
      */
     private @Nullable BackupManifest previous(List<String> ids, BackupHistory history, int shardCount)
             throws IOException {
-        Set<BackupHistory> others = new HashSet<>();
+        Set<BackupHistory> others = new LinkedHashSet<>(); // the error names the newest
         for (String id : ids) {
             try {
                 BackupManifest manifest = BackupManifest.read(store, id);

@@ -91,7 +91,7 @@ public record SiteState(LocalShard shard) {
         try {
             return new LoggedSettings(new ShardAccess(shard.broker())).change(edit -> {
                 edit.requireSpace();
-                Site site = edit.table().getOrDefault(KEY, new Site(newId(), "", "", List.of()));
+                Site site = edit.table().getOrDefault(KEY, new Site(newId(), "", "", List.of(), null));
                 edit.put(KEY, site);
                 putLevel(edit, StandbyLevel.TYPE.key(destinationId), standbyLevel, destination);
                 return site;

@@ -173,6 +173,45 @@ class ContinuousBackupTest {
     }
 
     @Test
+    void aCorruptRoundStallsTheStandbyAtItsNextPoll() throws IOException {
+        follow();
+        first.close();
+        time.pass(500);
+        store.create(rounds.name(rounds.last(0) + 1), new byte[0]);
+
+        time.pass(500);
+        assertThat(second.standby().status().problems().toString()).contains("is corrupt");
+    }
+
+    @Test
+    void aSiteRemembersTheBranchOfEachFailoverAndVerifyNamesAnEarlierHistorysGap() throws IOException {
+        List<String> histories = new ArrayList<>();
+        for (String next : List.of("third", "fourth")) {
+            follow();
+            histories.add(backups().status().history());
+            first.close();
+            assertThat(second.promote(Promotion.Mode.NORMAL).join().isPlanned()).isFalse();
+            second.close();
+            first = second;
+            second = machine(next);
+            first.serve(true);
+            time.pass(2_000);
+        }
+
+        BackupAdmin.Site site = backups().site();
+        assertThat(site.branches()).extracting(BackupAdmin.Branch::history).isEqualTo(histories);
+        BackupAdmin.Branch oldest = site.branches().get(0);
+        var sibling = new BackupAdmin.Branch(oldest.history(), List.of(1L));
+        assertThat(site.branchesFrom(oldest.history(), List.of())).containsExactly(oldest);
+        assertThat(site.branchesFrom("other", List.of(sibling))).containsExactly(oldest, sibling);
+        assertThat(site.branchesFrom("other", List.of())).isEmpty();
+
+        files.put(rounds.name(rounds.last(0)), new byte[0]);
+        assertThat(new BackupCatalog(store).verify(null, bytes -> {}).toString())
+                .contains("--history " + oldest.history() + " --keep 0");
+    }
+
+    @Test
     void aSeedThatFailsAtItsEndIsRepeated() throws IOException {
         send("a");
         second.follow(second.storeFeed());

@@ -103,7 +103,7 @@ class DirectoryStoreTest {
     }
 
     private static SiteClaim claim(BackupStore store, String site, String predecessor, @Nullable String history) {
-        return new SiteClaim(store, new Site(site, predecessor, "", List.of()), history);
+        return new SiteClaim(store, new Site(site, predecessor, "", List.of(), null), history);
     }
 
     private static void fence(BackupStore store, String site) throws IOException {

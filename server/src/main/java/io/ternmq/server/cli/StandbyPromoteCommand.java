@@ -56,7 +56,7 @@ final class StandbyPromoteCommand extends LeafCommand {
             return "Promoted. Nothing is lost, and the first site is fenced";
         }
         return "Promoted, with the data until " + result.text("dataTime", "")
-                + ". What the first site has stored since is missing"
+                + ". If another site has stored anything since, that is missing"
                 + System.lineSeparator()
                 + (Boolean.TRUE.equals(result.toMap().get("fenced"))
                         ? "The first site stops accepting sends when it reads its fence"

@@ -1,5 +1,6 @@
 package io.ternmq.server.cli;
 
+import io.ternmq.admin.BackupAdmin.Branch;
 import io.ternmq.admin.BackupAdmin.Site;
 import io.ternmq.backup.standby.StandbyDirectory;
 import io.ternmq.cli.command.CommandContext;
@@ -12,9 +13,7 @@ import io.ternmq.client.json.JsonText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
@@ -58,8 +57,20 @@ final class StandbyTailCommand extends QueueCommand {
         String history = server.administer(
                 context, admin -> String.valueOf(admin.backups().status().history()));
         boolean isComplete = true;
-        for (Map.Entry<List<Path>, List<Site>> kept : keptLogs(site, history).entrySet()) {
-            try (var tail = new TailRecovery(context, server, kept.getKey(), kept.getValue(), history)) {
+        for (Path directory : keptDirectories()) {
+            String name = String.valueOf(directory.getFileName()).substring(DIVERGED.length());
+            List<Path> shards = StandbyDirectory.diverged(data, name);
+            List<Branch> branches = shards.isEmpty() || name.equals(history) || name.contains(".")
+                    ? List.of()
+                    : site.branchesFrom(name, TailRecovery.branchesOf(shards.get(0)));
+            if (branches.isEmpty()) {
+                context.err()
+                        .println("Not compared, because no failover of the new site has left it: " + directory
+                                + ". Keep it, or move it away; 'tern list TOPIC --connect file:DIRECTORY' reads it");
+                isComplete = false;
+                continue;
+            }
+            try (var tail = new TailRecovery(context, server, shards, branches, history)) {
                 Set<String> topics = tail.list(this::print);
                 isComplete &= !appends || tail.append(topics);
             }
@@ -68,37 +79,18 @@ final class StandbyTailCommand extends QueueCommand {
             context.err().println("Dead letters and retries, which are only listed: " + listedOnlyCount);
         }
         context.err()
-                .println(isComplete ? summary() : "The new site lacks some of the messages, for the reasons above");
+                .println(isComplete ? summary() : "The new site may lack some of the messages, for the reasons above");
         return isComplete ? ExitStatus.OK : ExitStatus.FAILED;
     }
 
-    /**
-     * Returns the shards of each log with a tail, and the sites that have branched off it. One is the log of the history
-     * that the new site has left. Another is that of a site which was promoted from the same history, and then lost.
-     */
-    private Map<List<Path>, List<Site>> keptLogs(Site site, String history) throws IOException {
-        Map<List<Path>, List<Site>> logs = new LinkedHashMap<>();
-        for (Path directory :
-                Files.isDirectory(data) ? StandbyDirectory.list(data, DIVERGED + "[0-9a-f-]+") : List.<Path>of()) {
-            String name = String.valueOf(directory.getFileName()).substring(DIVERGED.length());
-            List<Path> shards = StandbyDirectory.diverged(data, name);
-            if (shards.isEmpty() || name.equals(history)) {
-                continue;
-            }
-            if (name.equals(site.abandonedHistory())) {
-                logs.put(shards, List.of(site));
-            } else {
-                Site own = TailRecovery.siteOf(shards.get(0));
-                if (own != null && own.abandonedHistory().equals(site.abandonedHistory())) {
-                    logs.put(shards, List.of(site, own));
-                }
-            }
+    /** Each failover after which this site has returned has left one. */
+    private List<Path> keptDirectories() throws IOException {
+        List<Path> kept = Files.isDirectory(data) ? StandbyDirectory.list(data, DIVERGED + ".+") : List.of();
+        if (kept.isEmpty()) {
+            throw new IOException(data + " has no directory " + DIVERGED
+                    + "HISTORY. Start the old site with --standby, and wait until 'tern standby status' succeeds");
         }
-        if (logs.isEmpty()) {
-            throw new IOException(data + " has no directory " + DIVERGED + site.abandonedHistory()
-                    + ". Start the old site with --standby, and wait until 'tern standby status' succeeds");
-        }
-        return logs;
+        return kept;
     }
 
     private String summary() {

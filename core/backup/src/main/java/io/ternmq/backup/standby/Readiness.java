@@ -17,7 +17,13 @@ record Readiness(CurrentCopy copy, SiteFollower follower, Feed feed) {
     String obstacle() {
         StandbyCopy current = copy.peek();
         String later = follower.source().laterHistory();
-        if (!follower.gap().isEmpty()) {
+        String history = follower.source().history();
+        if (current != null
+                && !history.isEmpty()
+                && !history.equals(current.history().name())) {
+            return "another site has replaced the first one, and writes the history " + history
+                    + ". This standby seeds itself from that site";
+        } else if (!follower.gap().isEmpty()) {
             return follower.gap() + " (a running first site closes the gap with a backup, as 'tern backup' does)";
         } else if (current == null || follower.phase() != StandbyPhase.FOLLOWING) {
             return "";

@@ -1,5 +1,6 @@
 package io.ternmq.backup.standby;
 
+import io.ternmq.admin.BackupAdmin.Branch;
 import io.ternmq.admin.BackupAdmin.Site;
 import io.ternmq.backup.BackupHistory;
 import io.ternmq.backup.Bounded;
@@ -33,6 +34,8 @@ record SiteChange(StandbyDirectory directory, Restore.LogOpener opener) {
     private static final long ASK_MS_MAX = 5_000;
     /** A transaction's start has the time of its coordinator, and its messages that of their shard. */
     private static final long CLOCK_SKEW_MS_MAX = 10_000;
+    /** The tail of an older failover cannot be compared any more. */
+    private static final int EARLIER_BRANCHES_MAX = 16;
     /** Fences diverged logs whose site has never learnt its successor. */
     private static final String UNKNOWN_SUCCESSOR = "unknown";
 
@@ -155,11 +158,16 @@ record SiteChange(StandbyDirectory directory, Restore.LogOpener opener) {
         boolean isPlanned = directory.phase() == Phase.SWITCHING;
         try (copy) {
             List<ShardLog> logs = copy.logs();
-            Site before = Objects.requireNonNullElse(copy.site(), new Site("", "", "", List.of()));
+            Site before = Objects.requireNonNullElse(copy.site(), new Site("", "", "", List.of(), null));
             List<Long> timesMs = logs.stream().map(SiteChange::branchTimeMs).toList();
             Site site = isPlanned
-                    ? new Site(claim.successor(), claim.site(), before.abandonedHistory(), before.branchTimesMs())
-                    : new Site(claim.successor(), claim.site(), claim.history(), timesMs);
+                    ? new Site(
+                            claim.successor(),
+                            claim.site(),
+                            before.abandonedHistory(),
+                            before.branchTimesMs(),
+                            before.earlierBranches())
+                    : new Site(claim.successor(), claim.site(), claim.history(), timesMs, newest(before.branches()));
             CommitDecisions decisions = CommitDecisions.of(logs.get(0));
             for (ShardLog opened : metadataLast(copy)) {
                 DataFormat.raise(directory.data(), opened.featureLevel());
@@ -178,6 +186,10 @@ record SiteChange(StandbyDirectory directory, Restore.LogOpener opener) {
         }
         directory.enter(Phase.MOVING);
         directory.release();
+    }
+
+    private static List<Branch> newest(List<Branch> branches) {
+        return List.copyOf(branches.subList(Math.max(0, branches.size() - EARLIER_BRANCHES_MAX), branches.size()));
     }
 
     /** The promotion aborts the open transactions, but the first site may have committed them. */

@@ -3,6 +3,7 @@ package io.ternmq.backup.standby;
 import io.ternmq.backup.AccessKeyCopy;
 import io.ternmq.backup.BackupHistory;
 import io.ternmq.backup.BackupStore;
+import io.ternmq.backup.CorruptFileException;
 import io.ternmq.backup.Fence;
 import io.ternmq.backup.GapException;
 import io.ternmq.backup.NewestBackups;
@@ -122,12 +123,16 @@ final class StoreFeed extends Feed {
     @Nullable
     Round next(String history, List<Round.Cursor> ends, boolean isThorough) throws IOException {
         var rounds = new StoredRounds(store, history);
-        Round round = nextNumber == UNKNOWN ? null : rounds.readIntact(nextNumber);
-        if (round != null && round.continues(ends)) {
-            nextNumber++;
-            return round;
-        } else if (round == null && nextNumber != UNKNOWN && !isThorough) {
-            return null;
+        try {
+            Round round = nextNumber == UNKNOWN ? null : rounds.read(nextNumber);
+            if (round != null && round.continues(ends)) {
+                nextNumber++;
+                return round;
+            } else if (round == null && nextNumber != UNKNOWN && !isThorough) {
+                return null;
+            }
+        } catch (CorruptFileException corrupt) {
+            // The search tells whether it has cost any entries.
         }
         StoredRounds.Numbered found = search(rounds, ends);
         if (found == null) {
