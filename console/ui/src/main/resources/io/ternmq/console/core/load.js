@@ -101,12 +101,22 @@ export function listen() {
     timer = setTimeout(open, POLL_MS);
   }
 
+  function close() {
+    clearTimeout(timer);
+    if (stream) stream.close();
+    stream = null;
+  }
+
+  // A page in the browser's back-forward cache would keep one of the six connections to the server.
+  addEventListener('pagehide', close);
+  addEventListener('pageshow', open);
   const stopWatching = watch(() => server.epoch, open, { immediate: true });
   return () => {
     isStopped = true;
     stopWatching();
-    clearTimeout(timer);
-    if (stream) stream.close();
+    removeEventListener('pagehide', close);
+    removeEventListener('pageshow', open);
+    close();
     stats.value = null;
     problems.value = [];
   };

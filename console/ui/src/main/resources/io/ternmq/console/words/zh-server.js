@@ -11,6 +11,7 @@ export default {
   'Method not allowed': '不支持该请求方法',
   'Authentication required': '需要登录',
   'Invalid token': '令牌不正确',
+  'The site is fenced': '站点已被隔离',
   'Forwarded request rejected': '转发的请求被拒绝',
   'The lease has ended': '租约已结束',
   'The request took too long': '请求超时',

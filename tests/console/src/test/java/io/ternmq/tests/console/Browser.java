@@ -72,8 +72,6 @@ final class Browser implements AutoCloseable {
                 "--disable-sync",
                 "--disable-background-networking",
                 "--disable-component-update",
-                // A cached page keeps its connections open, and a seventh request to a server waits for one of them.
-                "--disable-back-forward-cache",
                 // Pages of its own that it would load behind the address bar of each window.
                 "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup"));
         if (System.getProperty("user.name").equals("root")) {
