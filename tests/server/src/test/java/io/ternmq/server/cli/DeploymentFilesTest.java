@@ -74,7 +74,7 @@ class DeploymentFilesTest {
                 .map(probe -> text(map(map(container, probe), "httpGet"), "path"))
                 .containsOnly("/health/live");
         String path = text(map(map(container, "readinessProbe"), "httpGet"), "path");
-        assertThat(ROOT.resolve("Dockerfile")).content().contains("GET " + path + " ");
+        assertThat(ROOT.resolve("Dockerfile")).content().contains("ask " + path + " ");
     }
 
     @Test

@@ -463,7 +463,8 @@ class FailoverClientsTest {
             assertThat(old.output())
                     .contains(
                             "Messages appended: 4",
-                            "not recovered: 1 dead letters or retries in '%DLQ%billing'",
+                            "\"topic\":\"%DLQ%billing\"",
+                            "Dead letters and retries, which are only listed: 1",
                             "not recovered: 1 undecided transactional messages in 'payments'");
         }
         tern.succeed("sub payments --group audit --count 4 --json");

@@ -294,7 +294,11 @@ class StandbyTest {
                 for (int node = 1; node <= 3; node++) {
                     cluster.stop(node);
                 }
-                try (var back = new InProcessStandby(cluster.data(1), "tern://127.0.0.1:" + port)) {
+                try (var back = new InProcessStandby(
+                        cluster.data(1),
+                        "tern://127.0.0.1:" + port,
+                        "broker.port=" + NodePorts.find(1).get(0),
+                        "grpc.enabled=false")) {
                     awaitBody(back, second.server(), "way-back");
                     assertThat(StandbyDirectory.list(cluster.data(1), "diverged.*"))
                             .isEmpty();
