@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,10 @@ import org.slf4j.LoggerFactory;
  * Thread-safe, but methods that open or close ports wait for the event loops and must not run on one.
  */
 public final class LeaderProxy implements AutoCloseable {
+    /** A closed listener keeps its port while a system call or a starting child process still refers to it. */
+    private static final int REBIND_TRIES_MAX = 100;
+
+    private static final long REBIND_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final Logger LOG = LoggerFactory.getLogger(LeaderProxy.class);
     private static final long RETRY_MS = 50;
     private static final long WAIT_MS_MAX = 3_000;
@@ -142,20 +147,32 @@ public final class LeaderProxy implements AutoCloseable {
      * @throws IOException if a port is in use
      */
     public synchronized void reserve() throws IOException {
+        int triesMax = isListening ? REBIND_TRIES_MAX : 1;
         if (isListening) {
             stopListening();
         }
         for (int port : ports) {
             if (port != 0 && reserved.stream().noneMatch(socket -> socket.getLocalPort() == port)) {
-                var socket = new Socket();
-                reserved.add(socket);
+                reserve(port, triesMax);
+            }
+        }
+    }
+
+    private void reserve(int port, int triesMax) throws IOException {
+        for (int tries = 1; ; tries++) {
+            var socket = new Socket();
+            try {
                 socket.setReuseAddress(true);
-                try {
-                    socket.bind(new InetSocketAddress(host, port));
-                } catch (IOException e) {
+                socket.bind(new InetSocketAddress(host, port));
+                reserved.add(socket);
+                return;
+            } catch (IOException e) {
+                socket.close();
+                if (tries == triesMax) {
                     releaseReserved();
                     throw bindFailure(port, e);
                 }
+                LockSupport.parkNanos(REBIND_PAUSE_NS); // nothing signals that the kernel has released a port
             }
         }
     }
