@@ -9,10 +9,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Decides whether this node serves clients. A fenced site sends them away, so that they find the site that has replaced
  * it, and serves only administration. An adapter admits no client once the gate {@linkplain #isClosed is closed}, and
- * disconnects the others {@linkplain #onEviction when it is told to}. Thread-safe.
+ * disconnects the others in its {@link #onEviction} callback. Thread-safe.
  */
 public final class SiteGate {
-    /** What a client is told, if its protocol has a place for it. */
+    /** The error message for a client, if its protocol has a field for one. */
     public static final String REASON = SiteFence.REJECTION;
 
     /** The eviction begins with the second check that finds the fence, when the earlier writes have their responses. */

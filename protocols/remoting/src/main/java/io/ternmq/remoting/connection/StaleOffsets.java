@@ -6,7 +6,7 @@ import java.util.function.IntConsumer;
 
 /**
  * Finds the epoch of an offset that a RocketMQ client brings to a new connection. Such a client keeps its offsets
- * through a failover or a restore, after which they name other messages. Its offset is from before if it lies in the
+ * through a failover or a restore, after which they name other messages. An offset is stale if it is in the
  * new epoch, although the group has committed nothing there.
  */
 public final class StaleOffsets {
