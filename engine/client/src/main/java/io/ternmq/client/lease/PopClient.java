@@ -1,5 +1,8 @@
 package io.ternmq.client.lease;
 
+import java.util.stream.Collectors;
+import java.util.function.Predicate;
+import java.util.Set;
 import io.ternmq.ClosedException;
 import io.ternmq.LeaseLostException;
 import io.ternmq.TernMQException;
@@ -167,8 +170,8 @@ public final class PopClient {
 
         /**
          * Returns buffered messages. A message with less than half of its lease left is released to the server instead
-         * of being returned. So is the rest of an ordered response that does not fit: the next receive would let it
-         * overtake the first part.
+         * of being returned. So is a message that must follow a returned one and does not fit: the next receive would
+         * give it to another handler, which could overtake the first.
          */
         @Override
         public List<LeasedMessage> pollBuffered(LeaseRequest request) {
@@ -181,15 +184,30 @@ public final class PopClient {
                     LeasedMessage next = queue.remove();
                     (next.deadline().isAfter(fresh) ? found : unwanted).add(next);
                 }
-                if (context.member().ordering() == Ordering.ALL && !found.isEmpty()) {
-                    String broker = handle(found.get(found.size() - 1)).broker();
-                    while (!queue.isEmpty() && handle(queue.element()).broker().equals(broker)) {
-                        unwanted.add(queue.remove());
-                    }
+                if (!found.isEmpty() && !queue.isEmpty()) {
+                    Predicate<LeasedMessage> follows = followsAnyOf(found);
+                    queue.stream().filter(follows).forEach(unwanted::add);
+                    queue.removeIf(follows);
                 }
             }
             release(unwanted);
             return found;
+        }
+
+        private Predicate<LeasedMessage> followsAnyOf(List<LeasedMessage> taken) {
+            if (context.member().ordering() == Ordering.ALL) {
+                // RocketMQ orders a whole partition, whatever the keys.
+                String broker = handle(taken.get(taken.size() - 1)).broker();
+                return next -> handle(next).broker().equals(broker);
+            }
+            if (poller.deliveryMode().ordering() == Ordering.NONE || !poller.isTern()) {
+                return next -> false;
+            }
+            Set<String> keys = taken.stream()
+                    .map(each -> each.message().orderingKey())
+                    .filter(Ordering.KEYS::covers)
+                    .collect(Collectors.toSet());
+            return next -> keys.contains(next.message().orderingKey());
         }
 
         @Override

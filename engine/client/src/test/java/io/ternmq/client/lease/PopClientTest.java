@@ -1,5 +1,6 @@
 package io.ternmq.client.lease;
 
+import io.ternmq.protocol.message.PropertyNames;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.junit.jupiter.api.AfterEach;
@@ -56,14 +58,14 @@ class PopClientTest {
             System::nanoTime,
             new ServerClock(System::currentTimeMillis),
             5_000);
-    private final PopClient popClient = client(false);
+    private final PopClient popClient = client(Ordering.NONE);
 
-    private PopClient client(boolean isOrdered) {
+    private PopClient client(Ordering ordering) {
         var member = new MemberOptions(
                 "billing",
                 MemberOptions.Mode.LEASED,
                 Map.of("orders", Filter.all()),
-                isOrdered ? Ordering.ALL : Ordering.NONE,
+                ordering,
                 Optional.empty(),
                 StartAt.EARLIEST);
         return new PopClient(new PopContext(
@@ -187,7 +189,7 @@ class PopClientTest {
 
     @Test
     void anOrderedResponseIsNotSplitBetweenTwoReceives() {
-        PopClient ordered = client(true);
+        PopClient ordered = client(Ordering.ALL);
         var large = ordered.receive(new LeaseRequest("orders", 4, INVISIBLE, WAIT));
         awaitPolls(1, 1);
         a.answer(polls(a).get(0), message("another key"));
@@ -203,6 +205,26 @@ class PopClientTest {
         assertThat(LocalBroker.asked(b, RequestCode.CHANGE_MESSAGE_INVISIBLETIME))
                 .singleElement()
                 .satisfies(release -> assertThat(release.fields()).containsEntry("offset", "2"));
+    }
+
+    @Test
+    void theMessagesOfAKeyAreNotSplitBetweenTwoReceives() {
+        PopClient byKey = client(Ordering.KEYS);
+        var large = byKey.receive(new LeaseRequest("orders", 8, INVISIBLE, WAIT));
+        awaitPolls(1, 1);
+        a.answer(polls(a).get(0), message("other:1"));
+        assertThat(bodies(large)).containsExactly("other:1");
+        var small = byKey.receive(new LeaseRequest("orders", 2, INVISIBLE, WAIT));
+        awaitPolls(2, 1);
+
+        b.answer(polls(b).get(0), message("x:1", "no key", "y:1", "x:2", "no key", "y:2"));
+
+        assertThat(bodies(small)).containsExactly("x:1", "no key");
+        assertThat(bodies(byKey.receive(new LeaseRequest("orders", 8, INVISIBLE, Duration.ZERO))))
+                .containsExactly("y:1", "no key", "y:2");
+        await().untilAsserted(() -> assertThat(LocalBroker.asked(b, RequestCode.CHANGE_MESSAGE_INVISIBLETIME))
+                .singleElement()
+                .satisfies(release -> assertThat(release.fields()).containsEntry("offset", "3")));
     }
 
     /** Name servers hear of it a while later. */
@@ -320,6 +342,7 @@ class PopClientTest {
         return !"0".equals(asked.fields().get("pollTime"));
     }
 
+    /** Returns a TernMQ server's response. A body's text before a colon is its ordering key. */
     private Answer message(String... bodies) {
         MessageExt message = new MessageExt();
         message.setTopic("orders");
@@ -329,11 +352,18 @@ class PopClientTest {
             Map<String, String> fields = Map.of(
                     "popTime", Long.toString(nowMs.get()),
                     "invisibleTime", Long.toString(INVISIBLE.toMillis()),
-                    "reviveQid", "0");
+                    "reviveQid", "0",
+                    "hasRetries", "false");
             var records = new ByteArrayOutputStream();
             for (int offset = 0; offset < bodies.length; offset++) {
                 message.setBody(bodies[offset].getBytes(UTF_8));
                 message.setQueueOffset(offset);
+                int colon = bodies[offset].indexOf(':');
+                MessageAccessor.setProperties(
+                        message,
+                        colon < 0
+                                ? Map.of()
+                                : Map.of(PropertyNames.SHARDING_KEY, bodies[offset].substring(0, colon)));
                 records.writeBytes(MessageDecoder.encode(message, false));
             }
             return new Answer(ResponseCode.SUCCESS, fields, records.toByteArray());
