@@ -12,4 +12,11 @@
   <artifactId>ternmq-pem</artifactId>
   <name>TernMQ PEM</name>
   <description>Reads certificate and key files for servers and clients.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-admin</artifactId>
+    </dependency>
+  </dependencies>
 </project>

@@ -1,4 +1,7 @@
-/** The notation of durations, sizes and times, which is the same in settings, commands, REST and Java. */
+/**
+ * The notation of durations, sizes and times, which is the same in settings, commands, REST and Java, and the encodings
+ * of text files.
+ */
 @NullMarked
 package io.ternmq.admin.text;
 

@@ -1,8 +1,8 @@
 package io.ternmq.cli.client;
 
+import io.ternmq.admin.text.TextFile;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cli.text.PropertiesFile;
-import io.ternmq.cli.text.TextFile;
 import io.ternmq.protocol.file.AtomicFile;
 import java.io.IOException;
 import java.io.StringWriter;

@@ -8,6 +8,7 @@ import io.ternmq.Tls;
 import io.ternmq.UnavailableException;
 import io.ternmq.admin.EscapingAdmin;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.text.TextFile;
 import io.ternmq.cli.argument.Amounts;
 import io.ternmq.cli.argument.DatabaseUrl;
 import io.ternmq.cli.client.CliConnection;
@@ -236,7 +237,7 @@ public final class ServerOptions {
             return token();
         }
         try {
-            return Files.readString(Path.of(file)).strip();
+            return TextFile.read(Path.of(file)).strip();
         } catch (IOException unreadable) {
             throw new UsageException(ADMIN_TOKEN_FILE + ": cannot read " + file
                     + " (expected: a file with a token; a server writes its http-token when it starts)");

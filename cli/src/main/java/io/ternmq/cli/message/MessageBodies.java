@@ -1,7 +1,7 @@
 package io.ternmq.cli.message;
 
 import io.ternmq.InvalidRequestException;
-import io.ternmq.cli.text.TextFile;
+import io.ternmq.admin.text.TextFile;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -61,8 +61,6 @@ interface MessageBodies extends AutoCloseable {
     }
 
     final class Lines implements MessageBodies {
-
-        private static final byte[] UTF_8_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
 
         /**
          * Detects a line of UTF-16 that has no byte order mark: two or more ASCII characters, each paired with a NUL
@@ -124,7 +122,7 @@ interface MessageBodies extends AutoCloseable {
             if (lineCount > 1) {
                 return line;
             }
-            if (TextFile.hasUtf16Mark(line)
+            if (TextFile.isUtf16(line)
                     || UNMARKED_UTF_16
                             .matcher(new String(line, StandardCharsets.ISO_8859_1))
                             .matches()) {
@@ -132,9 +130,7 @@ interface MessageBodies extends AutoCloseable {
                         "standard input: UTF-16 (expected: UTF-8; convert it with 'iconv -f UTF-16"
                                 + " -t UTF-8', or send it whole with --file)");
             }
-            int length = UTF_8_MARK.length;
-            boolean hasMark = line.length >= length && Arrays.equals(line, 0, length, UTF_8_MARK, 0, length);
-            return hasMark ? Arrays.copyOfRange(line, length, line.length) : line;
+            return TextFile.toUtf8(line);
         }
 
         private byte[] checked(byte[] line) {

@@ -2,6 +2,7 @@ package io.ternmq.cli.security;
 
 import io.ternmq.BusyException;
 import io.ternmq.InvalidRequestException;
+import io.ternmq.admin.text.TextFile;
 import io.ternmq.cli.client.Contexts;
 import io.ternmq.cli.client.SavedLogin;
 import io.ternmq.cli.command.CommandContext;
@@ -9,7 +10,6 @@ import io.ternmq.cli.command.ServerOptions;
 import io.ternmq.cli.rest.RestConnection;
 import io.ternmq.cli.terminal.CommonOptions;
 import io.ternmq.cli.terminal.UsageException;
-import io.ternmq.cli.text.TextFile;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.oauth.BearerToken;
 import io.ternmq.client.oauth.OAuthClient;

@@ -4,10 +4,10 @@ import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Right;
 import io.ternmq.admin.Role;
+import io.ternmq.admin.text.TextFile;
 import io.ternmq.cli.terminal.UsageException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
+import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,7 +27,6 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
-import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /**
  * Converts the accounts in RocketMQ 4's {@code plain_acl.yml} to users. Values are read verbatim: a secret key such as
@@ -79,14 +78,14 @@ final class PlainAcl {
     /** @throws UsageException if the file is unreadable or has an entry that cannot be imported */
     static PlainAcl read(Path file) {
         var read = new PlainAcl(file);
-        try (InputStream bytes = Files.newInputStream(file)) {
-            Node root = new Yaml(new LoaderOptions()).compose(new UnicodeReader(bytes));
+        try {
+            Node root = new Yaml(new LoaderOptions()).compose(new StringReader(TextFile.read(file)));
             if (!(root instanceof MappingNode all)) {
                 throw read.invalid(root, "no accounts", "accounts, as RocketMQ's plain_acl.yml has them");
             }
             read.parseRoot(all);
         } catch (IOException unreadable) {
-            throw new UsageException("cannot read " + file + ": " + unreadable);
+            throw new UsageException("cannot read " + file + ": " + unreadable.getMessage());
         } catch (MarkedYAMLException noYaml) {
             Mark where = noYaml.getProblemMark();
             throw new UsageException(file + (where == null ? "" : ", line " + (where.getLine() + 1)) + ": "

@@ -1,6 +1,7 @@
 package io.ternmq.cli.text;
 
 import io.ternmq.Credentials;
+import io.ternmq.admin.text.TextFile;
 import io.ternmq.protocol.access.UserNames;
 import io.ternmq.protocol.file.AtomicFile;
 import java.io.IOException;

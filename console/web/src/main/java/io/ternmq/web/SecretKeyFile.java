@@ -1,10 +1,10 @@
 package io.ternmq.web;
 
+import io.ternmq.admin.text.TextFile;
 import io.ternmq.node.account.SecretFiles;
 import io.ternmq.protocol.access.SecretKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,9 +51,8 @@ public final class SecretKeyFile implements SecretKeys {
             return cached;
         }
         try {
-            // Base64 is ASCII, so this also reads a file that an editor saved as UTF-16 or with a byte order mark.
-            String text =
-                    Files.readString(file, StandardCharsets.ISO_8859_1).replaceAll("^[\\x80-\\xFF]{2,3}|\\x00", "");
+            // A key that was pasted from a web page may start with an invisible character.
+            String text = TextFile.decodeAscii(Files.readAllBytes(file)).replaceFirst("^\\P{ASCII}+", "");
             byte[] key = Base64.getDecoder().decode(text.trim());
             if (key.length == KEY_BYTES) {
                 cached = key;

@@ -1,12 +1,12 @@
 package io.ternmq.backup;
 
+import io.ternmq.admin.text.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads a small file with keys, in UTF-8 or, as editors on Windows may save it, in UTF-16. */
+/** Reads a small file with keys. */
 public final class SecretText {
     private static final int BYTES_MAX = 1024 * 1024;
 
@@ -23,7 +23,6 @@ public final class SecretText {
         if (bytes.length > BYTES_MAX) {
             throw new IOException(name + ": " + file + " (expected: at most " + BYTES_MAX + " bytes)");
         }
-        boolean isUtf16 = bytes.length > 1 && (bytes[0] == (byte) 0xff || bytes[0] == (byte) 0xfe);
-        return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).replace("\uFEFF", "");
+        return TextFile.decodeLeniently(bytes);
     }
 }

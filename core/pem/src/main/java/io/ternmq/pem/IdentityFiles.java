@@ -1,7 +1,6 @@
 package io.ternmq.pem;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.ternmq.admin.text.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -131,8 +130,7 @@ public record IdentityFiles(Path certificates, Path key, Optional<Path> password
         if (passwords.isEmpty()) {
             return List.of();
         }
-        return new String(PemFile.read(passwords.get()), UTF_8)
-                .replace("\uFEFF", "")
+        return TextFile.decodeLeniently(PemFile.read(passwords.get()))
                 .lines()
                 .filter(line -> !line.isEmpty())
                 .toList();

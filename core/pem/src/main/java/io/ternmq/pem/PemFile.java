@@ -1,7 +1,6 @@
 package io.ternmq.pem;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
+import io.ternmq.admin.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,9 +37,7 @@ final class PemFile {
     PemFile(Path path) throws IOException, GeneralSecurityException {
         this.path = path;
         this.bytes = read(path);
-        // PEM blocks are ASCII, so dropping the NUL bytes decodes UTF-16.
-        String text = new String(bytes, ISO_8859_1)
-                .replace("\0", "")
+        String text = TextFile.decodeAscii(bytes)
                 .lines()
                 .map(String::strip)
                 .map(line -> line.startsWith("#") ? "" : line)

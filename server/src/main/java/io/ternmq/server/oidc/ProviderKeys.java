@@ -8,7 +8,7 @@ import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.KeyType;
 import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.util.JSONObjectUtils;
-import io.ternmq.cli.text.TextFile;
+import io.ternmq.admin.text.TextFile;
 import io.ternmq.client.oauth.OAuthClient;
 import io.ternmq.protocol.file.AtomicFile;
 import io.ternmq.protocol.request.ErrorCode;

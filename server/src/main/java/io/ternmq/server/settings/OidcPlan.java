@@ -1,6 +1,6 @@
 package io.ternmq.server.settings;
 
-import io.ternmq.cli.text.TextFile;
+import io.ternmq.admin.text.TextFile;
 import io.ternmq.client.oauth.OAuthClient;
 import io.ternmq.client.oauth.OAuthParameters;
 import io.ternmq.pem.Pem;

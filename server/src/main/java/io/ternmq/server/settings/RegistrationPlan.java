@@ -1,6 +1,6 @@
 package io.ternmq.server.settings;
 
-import io.ternmq.cli.text.TextFile;
+import io.ternmq.admin.text.TextFile;
 import io.ternmq.registry.RegistryAccess;
 import io.ternmq.registry.ServiceAddress;
 import java.io.IOException;

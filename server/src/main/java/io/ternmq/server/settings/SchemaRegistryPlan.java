@@ -1,6 +1,6 @@
 package io.ternmq.server.settings;
 
-import io.ternmq.cli.text.TextFile;
+import io.ternmq.admin.text.TextFile;
 import io.ternmq.pem.Pem;
 import io.ternmq.pem.TlsCredentials;
 import io.ternmq.server.schema.SchemaRegistrySettings;

@@ -1,8 +1,8 @@
 package io.ternmq.server.settings;
 
+import io.ternmq.admin.text.TextFile;
 import io.ternmq.cli.text.NearestWord;
 import io.ternmq.cli.text.PropertiesFile;
-import io.ternmq.cli.text.TextFile;
 import io.ternmq.registry.ServiceAddress;
 import java.io.File;
 import java.io.IOException;
@@ -65,7 +65,7 @@ public final class SettingsReader {
     }
 
     static Properties properties(String text) throws IOException {
-        String lines = text.startsWith("\uFEFF") ? text.substring(1) : text;
+        String lines = TextFile.withoutMark(text); // a registry returns an uploaded file with its mark
         if (File.separatorChar == '\\') {
             rejectSingleBackslash(lines);
         }

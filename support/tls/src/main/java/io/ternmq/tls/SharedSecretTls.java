@@ -1,8 +1,8 @@
 package io.ternmq.tls;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.ternmq.admin.text.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -58,9 +58,7 @@ public final class SharedSecretTls extends X509ExtendedTrustManager {
         if (bytes.length > FILE_BYTES_MAX) {
             throw new GeneralSecurityException("too large (expected: at most " + FILE_BYTES_MAX + " bytes)");
         }
-        // Secrets are ASCII, so dropping the byte order mark and the NUL bytes decodes UTF-8 and UTF-16.
-        List<String> secrets = new String(bytes, ISO_8859_1)
-                .replaceAll("^(\\xEF\\xBB\\xBF|\\xFF\\xFE|\\xFE\\xFF)|\\x00", "")
+        List<String> secrets = TextFile.decodeAscii(bytes)
                 .lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty() && !line.startsWith("#"))

@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ternmq.pem.Reloading;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -153,6 +155,25 @@ class ServerTlsTest {
             assertThat(read.chain()).isEqualTo(expected.chain());
             assertThat(read.key()).isEqualTo(expected.key());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aPasswordFileSavedOnWindowsOpensTheKey(Charset charset) throws Exception {
+        ServerIdentity expected = SelfSigned.generate(NOW_MS);
+        char[] password = "hunter2".toCharArray();
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        store.setKeyEntry("mq", expected.key(), password, expected.chain().toArray(X509Certificate[]::new));
+        Path both = folder.resolve("both.p12");
+        try (OutputStream out = Files.newOutputStream(both)) {
+            store.store(out, password);
+        }
+        Path passwords = Files.writeString(folder.resolve("passwords"), "\uFEFFhunter2\r\n", charset);
+
+        var read = new ReloadingIdentity(new TlsFiles(both, both, Optional.empty(), Optional.of(passwords)), Set.of());
+
+        assertThat(read.identity(NOW_MS).key()).isEqualTo(expected.key());
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -13,6 +14,7 @@ import javax.net.ssl.X509KeyManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SharedSecretTlsTest {
@@ -48,6 +50,17 @@ class SharedSecretTlsTest {
         Path file = Files.writeString(directory.resolve("saved"), "\uFEFF# nodes\r\n " + OLD + " \r\n\r\n", charset);
 
         assertThat(trusts(SharedSecretTls.read(file), certificate(read(OLD)))).isTrue();
+    }
+
+    /** Windows PowerShell's {@code >} and {@code >>} write UTF-16, and its Add-Content writes a byte for a character. */
+    @ParameterizedTest
+    @CsvSource({"x-UTF-16LE-BOM,ISO-8859-1", "ISO-8859-1,UTF-16LE", "UTF-16LE,x-UTF-16LE-BOM"})
+    void aSecretMayBeAppendedInAnotherEncoding(Charset first, Charset second) throws Exception {
+        Path file = Files.writeString(directory.resolve("saved"), "# Z\u00fcrich\r\n" + OLD + "\r\n", first);
+        Files.writeString(file, NEW + "\r\n", second, StandardOpenOption.APPEND);
+
+        assertThat(trusts(SharedSecretTls.read(file), certificate(read(OLD)))).isTrue();
+        assertThat(trusts(SharedSecretTls.read(file), certificate(read(NEW)))).isTrue();
     }
 
     @ParameterizedTest

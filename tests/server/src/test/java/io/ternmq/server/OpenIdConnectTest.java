@@ -100,7 +100,8 @@ class OpenIdConnectTest {
         try (TernMQ queue = TernMQ.at("tern://127.0.0.1:" + ports.get(1))
                 .set(
                         "oauth.token-file",
-                        Files.writeString(folder.resolve("token"), shop).toString())
+                        Files.writeString(folder.resolve("token"), shop + "\r\n", StandardCharsets.UTF_16)
+                                .toString())
                 .set("request.timeout", "30s")
                 .open()) {
             queue.send(Message.to("shop-orders").body("while the provider is down"));

@@ -2,8 +2,8 @@ package io.ternmq.client.oauth;
 
 import io.ternmq.Credentials;
 import io.ternmq.InvalidRequestException;
+import io.ternmq.admin.text.TextFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -75,13 +75,14 @@ public final class OAuthSettings {
 
     private static BearerToken read(Path file) {
         try {
-            String token = Files.readString(file).strip();
+            String token = TextFile.read(file).strip();
             if (token.isEmpty()) {
                 throw new InvalidRequestException(TOKEN_FILE + ": " + file + " is empty (expected: a token)");
             }
             return new BearerToken(token, FILE_LIFETIME);
         } catch (IOException unreadable) {
-            throw new InvalidRequestException(TOKEN_FILE + ": cannot read " + file + ": " + unreadable, unreadable);
+            throw new InvalidRequestException(
+                    TOKEN_FILE + ": cannot read " + file + ": " + unreadable.getMessage(), unreadable);
         }
     }
 }

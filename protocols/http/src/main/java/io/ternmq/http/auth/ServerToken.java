@@ -1,5 +1,6 @@
 package io.ternmq.http.auth;
 
+import io.ternmq.admin.text.TextFile;
 import io.ternmq.node.account.SecretFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,11 +38,7 @@ public final class ServerToken {
     /** Loads the token from the file, creating the file with a random token if it does not exist. */
     public static ServerToken loadOrCreate(Path file) throws IOException {
         if (SecretFiles.exists(file)) {
-            byte[] bytes = Files.readAllBytes(file);
-            boolean isUtf16 = bytes.length > 0 && Byte.toUnsignedInt(bytes[0]) >= 0xFE; // byte order mark
-            String stored = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-                    .replace("\uFEFF", "")
-                    .strip();
+            String stored = TextFile.decodeLeniently(Files.readAllBytes(file)).strip();
             if (stored.length() < CHARS_MIN) {
                 throw new IOException(file + ": " + stored.length() + " characters (expected: a secret of at least "
                         + CHARS_MIN + ")");

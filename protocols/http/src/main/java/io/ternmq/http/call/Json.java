@@ -33,6 +33,7 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
+import io.ternmq.admin.text.TextFile;
 import io.ternmq.protocol.request.ParserMessages;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -66,8 +67,6 @@ public final class Json {
     private static final int REQUEST_TEXT_CHARS_MAX = 1024 * 1024;
 
     private static final int DEPTH_MAX = 500;
-
-    private static final byte[] UTF_8_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
 
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
@@ -151,18 +150,6 @@ public final class Json {
         }
     }
 
-    /** Removes a byte order mark and converts UTF-16, both of which editors on Windows may write. */
-    private static byte[] withoutByteOrderMark(byte[] bytes) {
-        int mark = UTF_8_MARK.length;
-        if (bytes.length >= mark && Arrays.equals(bytes, 0, mark, UTF_8_MARK, 0, mark)) {
-            return Arrays.copyOfRange(bytes, mark, bytes.length);
-        }
-        boolean isUtf16 = bytes.length >= 2
-                && ((bytes[0] == (byte) 0xff && bytes[1] == (byte) 0xfe)
-                        || (bytes[0] == (byte) 0xfe && bytes[1] == (byte) 0xff));
-        return isUtf16 ? new String(bytes, StandardCharsets.UTF_16).getBytes(StandardCharsets.UTF_8) : bytes;
-    }
-
     /** Like {@link #read(byte[], Class, LongConsumer)}, for a document whose size is bounded by other means. */
     public static <T> T read(byte[] bytes, Class<T> type) {
         return read(bytes, type, allocatedBytes -> {});
@@ -174,7 +161,7 @@ public final class Json {
      * @param charge receives estimates of the allocated bytes, and may throw a {@link ProblemException}
      */
     static <T> T read(byte[] bytes, Class<T> type, LongConsumer charge) {
-        byte[] utf8 = withoutByteOrderMark(bytes);
+        byte[] utf8 = TextFile.toUtf8(bytes);
         try (JsonParser in = new MeteredParser(parser(utf8, REQUEST_TEXT_CHARS_MAX), utf8, charge)) {
             T value = MAPPER.readValue(in, type);
             if (value == null) {
