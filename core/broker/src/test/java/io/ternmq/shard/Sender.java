@@ -7,6 +7,8 @@ import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.broker.send.ProduceService;
 import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.batch.BatchValidator;
+import io.ternmq.protocol.batch.ProducedBatch;
 import io.ternmq.protocol.limit.ClientThrottles;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.limit.Rate;
@@ -16,8 +18,11 @@ import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.AutoCreation;
+import io.ternmq.protocol.send.MessageSource;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.send.SendTarget;
+import io.ternmq.protocol.send.StoreOptions;
 import io.ternmq.protocol.send.StoredMessages;
 import io.ternmq.shard.command.Command;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +32,7 @@ import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Somebody who sends to a fixture's shard, and hears what became of it as soon as the shard has worked. */
+/** A client that sends to a fixture's shard, and runs the shard until the result is known. */
 final class Sender implements Client {
     private final ShardFixture fixture;
     private final CommittedReplies committed = new CommittedReplies();
@@ -36,7 +41,7 @@ final class Sender implements Client {
     boolean shardIsBusy;
     /** Ends each command at once with an unknown outcome. */
     boolean logFails;
-    /** When the next messages are sent, by this one's clock. */
+    /** The creation time of the next messages. */
     long clockMs;
 
     @Nullable
@@ -51,7 +56,7 @@ final class Sender implements Client {
                 (topic, kind, messages, bytes, sentMs) -> {});
     }
 
-    /** What was heard of one send. */
+    /** The result of one send. */
     static final class Heard implements ProduceCallback {
         final List<Long> offsets = new ArrayList<>();
         int answers;
@@ -93,7 +98,7 @@ final class Sender implements Client {
         return send(new TestDraft(topic, body, 0, clockMs, properties));
     }
 
-    /** As a consumer does that gives a message back by itself. */
+    /** Sends a failed message to its retry topic, as a consumer does. */
     Heard resend(String retryTopic, String body, int reconsumeTimes, Map<String, String> properties) {
         return send(new TestDraft(retryTopic, body, reconsumeTimes, clockMs, List.of(properties)));
     }
@@ -110,13 +115,15 @@ final class Sender implements Client {
         return start(draft);
     }
 
-    private Heard send(ProduceRequest produceRequest) {
-        return await(start(produceRequest));
+    private Heard send(TestDraft draft) {
+        return await(start(draft));
     }
 
-    private Heard start(ProduceRequest produceRequest) {
+    private Heard start(TestDraft draft) {
         Heard heard = new Heard();
-        produceService.send(this, produceRequest, heard);
+        var target = new SendTarget.OneQueue(draft.topic, AutoCreation.of(1), 0, 0);
+        produceService.send(
+                this, new ProduceRequest(draft, target, StoreOptions.STANDARD.withProducerGroup("producers")), heard);
         return heard;
     }
 
@@ -128,7 +135,7 @@ final class Sender implements Client {
         return heard;
     }
 
-    private static final class TestDraft implements ProduceRequest {
+    private static final class TestDraft implements MessageSource {
         private final String topic;
         private final byte[] body;
         private final int reconsumeTimes;
@@ -143,16 +150,6 @@ final class Sender implements Client {
             this.reconsumeTimes = reconsumeTimes;
             this.bornMs = bornMs;
             this.messages = messages;
-        }
-
-        @Override
-        public String topic() {
-            return topic;
-        }
-
-        @Override
-        public int queueId() {
-            return 0;
         }
 
         @Override
@@ -174,25 +171,17 @@ final class Sender implements Client {
         }
 
         @Override
-        public String producerGroup() {
-            return "producers";
-        }
-
-        @Override
-        public AutoCreation autoCreation() {
-            return AutoCreation.of(1);
-        }
-
-        @Override
-        public ProduceRequest retain() {
+        public MessageSource retain() {
             return batch != null
                     ? this
                     : new TestDraft(topic, new String(body, StandardCharsets.UTF_8), reconsumeTimes, bornMs, messages);
         }
 
         @Override
-        public byte @Nullable [] clientBatch() {
-            return batch;
+        public MessageSource validated(boolean needsBodyCrcs) {
+            return batch == null
+                    ? this
+                    : new ProducedBatch(topic, batch.clone(), BatchValidator.ofThread(), needsBodyCrcs);
         }
     }
 

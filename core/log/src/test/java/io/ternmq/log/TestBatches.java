@@ -42,7 +42,7 @@ public final class TestBatches {
 
     private static Encoded encode(
             String topic, int queueId, ByteBuffer bytes, BiConsumer<ProducedBatch, MessageFields> form) {
-        var batch = new ProducedBatch(topic, queueId, bytes, BatchValidator.ofThread(), 1_700_000_000_000L);
+        var batch = new ProducedBatch(topic, bytes, BatchValidator.ofThread(), 1_700_000_000_000L);
         MessageFields fields = new MessageFields()
                 .clear()
                 .topic(topic.getBytes(UTF_8))

@@ -220,7 +220,7 @@ final class HomeShard {
         messaging.send(
                 new PublishingClient(client, publication.bornHost()),
                 shard,
-                new PublicationRequest(catalog, publication, List.of(publication.payload()), alongside),
+                PublicationSource.request(catalog, publication, List.of(publication.payload()), alongside),
                 ProduceCallback.mapping(
                         callback,
                         stored -> new HomeChange.HomeResult(
@@ -254,7 +254,7 @@ final class HomeShard {
         messaging.send(
                 new PublishingClient(client, common.bornHost()),
                 shard,
-                new PublicationRequest(catalog, common, payloads, AppendRule.NONE),
+                PublicationSource.request(catalog, common, payloads, AppendRule.NONE),
                 ProduceCallback.mapping(
                         callback,
                         stored -> new HomeChange.HomeResult(false, stored.position(0), null, stored.storedBytes())));

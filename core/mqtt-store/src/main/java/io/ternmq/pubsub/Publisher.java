@@ -146,7 +146,7 @@ public final class Publisher {
         try {
             context.messaging()
                     .findOrCreateTopic(
-                            context, creator, context.shard(), topic, PublicationRequest.QUEUES_OF_NEW_TOPIC, callback);
+                            context, creator, context.shard(), topic, PublicationSource.QUEUES_OF_NEW_TOPIC, callback);
         } catch (RejectedException rejection) {
             callback.onRejected(rejection);
         }

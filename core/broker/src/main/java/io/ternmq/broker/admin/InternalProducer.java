@@ -87,7 +87,8 @@ public final class InternalProducer implements Client {
     }
 
     /** Sends a message and blocks until it is in its partition. Admin threads only. */
-    public SentMessage send(ProduceRequest produceRequest) {
+    SentMessage send(ResendRequest message) {
+        ProduceRequest produceRequest = message.toProduceRequest();
         Accepted accepted = accept(produceRequest);
         ForwardQueues.StoredAt stored = ShardAccess.awaitChange(arrival(accepted.stored));
         int number = broker.partitionMap(produceRequest.topic()).partition(stored.shard(), stored.queueId());

@@ -1,20 +1,23 @@
 package io.ternmq.broker.admin;
 
-import io.ternmq.broker.send.AtomicProduceRequest;
+import io.ternmq.broker.send.ServerOrigin;
 import io.ternmq.protocol.message.FieldEdits;
-import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MqttOrigin;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ResentProperties;
 import io.ternmq.protocol.message.SysFlag;
+import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.send.SendOptions;
+import io.ternmq.protocol.send.SendTarget;
+import io.ternmq.protocol.send.SingleMessage;
+import io.ternmq.protocol.send.StoreOptions;
 import io.ternmq.shard.catalog.Destination;
 import io.ternmq.shard.command.AppendRule;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param sysFlag the compression flags
  * @param bornMs the original creation time
  * @param alongside what is stored atomically with the message
- * @param queueId {@link #ANY_QUEUE} to place it like a new message
+ * @param queueId {@link SendTarget#ANY_QUEUE} to place it like a new message
  */
 @SuppressWarnings("ArrayRecordComponent") // sent, never compared
 record ResendRequest(
@@ -37,15 +40,14 @@ record ResendRequest(
         int sysFlag,
         long bornMs,
         AppendRule alongside,
-        int queueId)
-        implements AtomicProduceRequest {
+        int queueId) {
 
     private static final int FLAGS_OF_ANY_BODY =
             SysFlag.MULTI_TAGS | SysFlag.ORDERED_BY_KEY | SysFlag.COPIED_MQTT_CLIENT;
     private static final int KEPT_FLAGS = SysFlag.COMPRESSED | SysFlag.COMPRESSION_MASK | FLAGS_OF_ANY_BODY;
 
     ResendRequest(String topic, Map<String, String> properties, byte[] body, int flag, int sysFlag, long bornMs) {
-        this(topic, properties, body, flag, sysFlag, bornMs, AppendRule.NONE, ANY_QUEUE);
+        this(topic, properties, body, flag, sysFlag, bornMs, AppendRule.NONE, SendTarget.ANY_QUEUE);
     }
 
     static ResendRequest of(MessageRecord record, String topic) {
@@ -93,8 +95,8 @@ record ResendRequest(
     ResendRequest toQueueOf(MessageRecord timer) {
         String stored = timer.property(PropertyNames.REAL_QUEUE_ID);
         int chosen = Destination.followsKey(stored) || properties.containsKey(PropertyNames.SHARDING_KEY)
-                ? ANY_QUEUE
-                : (int) MessageProperties.number(stored, ANY_QUEUE);
+                ? SendTarget.ANY_QUEUE
+                : (int) MessageProperties.number(stored, SendTarget.ANY_QUEUE);
         return new ResendRequest(topic, properties, body, flag, sysFlag, bornMs, alongside, chosen);
     }
 
@@ -104,39 +106,14 @@ record ResendRequest(
         return time == null ? this : with(null, Map.of(PropertyNames.EXPIRES_AT_MS, time));
     }
 
-    /** Returns no limit, so that a message resent to a retry topic is not dead-lettered before it has failed again. */
-    @Override
-    public int retryMax() {
-        return Integer.MAX_VALUE;
-    }
-
-    @Override
-    public boolean hasTrustedOrigin() {
-        return true;
-    }
-
-    @Override
-    public boolean isForwardable() {
-        return queueId == ANY_QUEUE;
-    }
-
-    @Override
-    public int count() {
-        return 1;
-    }
-
-    @Override
-    public long contentBytes() {
-        return body.length;
-    }
-
-    @Override
-    public void next(MessageFields fields) {
-        UnsafeBuffer bytes = new UnsafeBuffer(body);
-        fields.flag(flag)
-                .sysFlag(sysFlag)
-                .bornTimestamp(bornMs)
-                .body(bytes, 0, bytes.capacity())
-                .properties(MessageProperties.format(properties));
+    ProduceRequest toProduceRequest() {
+        // No retry limit, so that a message resent to a retry topic is not dead-lettered before it has failed again.
+        var options = new StoreOptions(new ServerOrigin(alongside, true), SendOptions.NONE, "", Integer.MAX_VALUE);
+        return new ProduceRequest(
+                SingleMessage.of(body, properties, flag, sysFlag, bornMs),
+                queueId == SendTarget.ANY_QUEUE
+                        ? new SendTarget.AnyShard(topic, null)
+                        : new SendTarget.OneQueue(topic, null, queueId, 0),
+                options);
     }
 }

@@ -149,15 +149,10 @@ public final class TimedMessages implements TimerAdmin {
             return;
         }
         ResendRequest copy = found.with(new ReplaceTimer(shard.reader(), shard.queues(), shard.movedTimers(), key));
-        shard.producer()
-                .sendEventually(
-                        deliverAt == null
-                                ? copy
-                                : copy.with(
-                                        null,
-                                        Map.of(
-                                                PropertyNames.TIMER_DELIVER_MS,
-                                                Long.toString(deliverAt.toEpochMilli()))));
+        if (deliverAt != null) {
+            copy = copy.with(null, Map.of(PropertyNames.TIMER_DELIVER_MS, Long.toString(deliverAt.toEpochMilli())));
+        }
+        shard.producer().sendEventually(copy.toProduceRequest());
     }
 
     private @Nullable ResendRequest find(TimerKey key) {

@@ -7,11 +7,18 @@ import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.broker.admin.TopicSchedules;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.send.ProduceOptions;
+import io.ternmq.broker.send.ServerOrigin;
 import io.ternmq.protocol.legacy.LegacyNames;
 import io.ternmq.protocol.limit.MemoryUse;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.send.AutoCreation;
+import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.send.SendTarget;
+import io.ternmq.protocol.send.SingleMessage;
+import io.ternmq.protocol.send.StoreOptions;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.state.StateType;
@@ -25,6 +32,7 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.state.StateWrite;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -36,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores schedules and their progress in the state table. Only the deletion of a topic changes them otherwise. */
 public final class ShardScheduleStore implements ScheduleStore {
+    private static final int QUEUES_OF_NEW_TOPIC = 8;
 
     private static final StateType<ScheduleAdmin.Schedule> SCHEDULES = TopicSchedules.DEFINITIONS;
     private static final StateType<ScheduleProgress> PROGRESS = TopicSchedules.PROGRESS;
@@ -147,7 +156,16 @@ public final class ShardScheduleStore implements ScheduleStore {
     @Override
     public boolean send(String name, Stored before, Stored after, TickMessage message) {
         TickDone done = new TickDone(PROGRESS.key(name), before.progress(), after.progress());
-        return write(() -> producer.paidBy(payer(name)).sendEventually(new ScheduledMessage(message, done)));
+        return write(() -> producer.paidBy(payer(name)).sendEventually(request(message, done)));
+    }
+
+    private static ProduceRequest request(TickMessage tick, TickDone done) {
+        Map<String, String> properties = new LinkedHashMap<>(tick.properties());
+        properties.put(PropertyNames.UNIQUE_KEY, tick.id());
+        return new ProduceRequest(
+                SingleMessage.of(tick.body(), properties, 0, 0, tick.sentMs()),
+                new SendTarget.AnyShard(tick.topic(), AutoCreation.of(QUEUES_OF_NEW_TOPIC)),
+                StoreOptions.of(new ServerOrigin(done, false)));
     }
 
     @Override

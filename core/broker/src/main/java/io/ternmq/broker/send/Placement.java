@@ -13,6 +13,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.JobRequest;
 import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.send.SendTarget;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Destination;
@@ -119,13 +120,13 @@ final class Placement {
 
     private boolean isRepeatable(RecordWriter writer) {
         return writer.properties().isTimed()
-                && !writer.options().requestId().isEmpty()
+                && !writer.options().call().requestId().isEmpty()
                 && shard.featureLevel().has(Feature.SEND_OPTIONS);
     }
 
     /** Returns 0 unless a cancellation must find this message as a {@link SendAttempt}. */
     private static long attemptHash(Request request, RecordWriter writer) {
-        return writer.retriesUnmarked()
+        return writer.options().retriesUnmarked()
                         && writer.properties().isTimed()
                         && writer.properties().uniqueKeyLength() > 0
                 ? SendAttempt.indexHash(request.topic().name(), writer.property(PropertyNames.UNIQUE_KEY))
@@ -133,7 +134,8 @@ final class Placement {
     }
 
     private static AppendRule once(Request request, RecordWriter writer, LongFunction<AppendRule> rule) {
-        return new TimerCallRule(request.topic(), writer.options(), writer.property(PropertyNames.UNIQUE_KEY), rule);
+        return new TimerCallRule(
+                request.topic(), writer.options().call(), writer.property(PropertyNames.UNIQUE_KEY), rule);
     }
 
     /**
@@ -171,7 +173,7 @@ final class Placement {
      *
      * @param ids the message ids if the topic has a deduplication window; otherwise empty
      * @param sendHashes the send hashes in a cluster; otherwise empty
-     * @param queueIds see {@link ProduceRequest#queueIds}
+     * @param queueIds those of a {@link SendTarget.QueuePerMessage}; otherwise null
      */
     SendCommand batch(
             Request request,
@@ -204,7 +206,8 @@ final class Placement {
             EncodedMessage[] messages,
             @Nullable MessageId[] ids,
             @Nullable PlaceTimers timers,
-            ProduceRequest produced) {
+            SendTarget.Append target,
+            ProducedBatch produced) {
         findKeys(request, messages);
         AppendRule rule = timers == null ? AppendRule.NONE : timers;
         if (ids.length > 0) {
@@ -217,20 +220,20 @@ final class Placement {
                 request.queueId(),
                 produced.sequence(),
                 produced.count());
-        batch.setLink(produced.link());
+        batch.setLink(target.link());
         batch.setTransactional(produced.isTransactional());
         return new SendCommand(request, listener, batch, request.queueNo(), null, messages);
     }
 
     /** Returns the command that stores a batch as it has arrived. */
-    SendCommand whole(Request request, RecordWriter writer, ProducedBatch batch) {
-        writer.loadWhole(batch, request.topic(), request.sentMs());
+    SendCommand whole(Request request, RecordWriter writer, ProduceRequest produceRequest, ProducedBatch batch) {
+        writer.loadWhole(produceRequest, batch, request.topic(), request.sentMs());
         EncodedMessage record = write(request, writer, request.topic().name(), request.queueId());
         EncodedMessage[] records = {
             EncodedMessage.ofBatch(record.buffer(), record.index(), record.length(), batch.summary())
         };
-        if (batch.isAppend()) {
-            return producerBatch(request, records, new MessageId[0], null, batch);
+        if (produceRequest.target() instanceof SendTarget.Append append) {
+            return producerBatch(request, records, new MessageId[0], null, append, batch);
         }
         RetriedSends retriedSends = shard.retriedSends();
         AppendRule rule = retriedSends == null
@@ -313,7 +316,7 @@ final class Placement {
 
     /** Returns the command for a keyed job. It becomes a timer even if it is due, so that it can be forwarded. */
     SendCommand job(Request request, RecordWriter writer, long nowMs) {
-        JobRequest job = Objects.requireNonNull(writer.options().job());
+        JobRequest job = Objects.requireNonNull(writer.options().call().job());
         SentProperties sent = writer.properties();
         String topic = request.topic().name();
         if (sent.isTransactional() || sent.isCancelling() || writer.delayLevel() > 0) {
@@ -329,7 +332,7 @@ final class Placement {
             Destination.alwaysFollowKey(properties, request.queueId());
             properties.put(PropertyNames.JOB_KEY, job.key());
         });
-        var rule = new JobRule(request.topic(), writer.options(), writer.property(PropertyNames.UNIQUE_KEY));
+        var rule = new JobRule(request.topic(), writer.options().call(), writer.property(PropertyNames.UNIQUE_KEY));
         return command(request, writer, rule, request.queueNo(), null, write(request, writer, Names.TIMER_TOPIC, 0));
     }
 
@@ -386,7 +389,11 @@ final class Placement {
 
     private SendCommand half(Request request, RecordWriter writer) {
         Map<String, String> updated = makeWait(request, writer, properties -> {
-            HalfRule.prepare(properties, request.topic().name(), request.queueId(), writer.producerGroup());
+            HalfRule.prepare(
+                    properties,
+                    request.topic().name(),
+                    request.queueId(),
+                    writer.options().producerGroup());
             followKey(request, properties);
             HalfRule.preparedBy(properties, request.client().id());
         });

@@ -12,10 +12,8 @@ import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.Quotas;
 import io.ternmq.protocol.access.UserQuota;
 import io.ternmq.protocol.attribute.MessageType;
-import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.batch.BatchSummary;
 import io.ternmq.protocol.batch.BatchTrailer;
-import io.ternmq.protocol.batch.BatchValidator;
 import io.ternmq.protocol.batch.InvalidBatchException;
 import io.ternmq.protocol.batch.ProducedBatch;
 import io.ternmq.protocol.message.MalformedMessageException;
@@ -28,14 +26,16 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.AutoCreation;
 import io.ternmq.protocol.send.JobOutcome;
 import io.ternmq.protocol.send.JobRequest;
+import io.ternmq.protocol.send.MessageSource;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.send.SendOptions;
+import io.ternmq.protocol.send.SendTarget;
 import io.ternmq.protocol.send.StoredMessages;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -84,7 +84,7 @@ public final class ProduceService {
     private final RouteCheck routes;
     private final @Nullable RetryLookup retries;
     private final @Nullable Quotas quotas;
-    private final RoundRobin rotation = new RoundRobin();
+    private final QueueChooser chooser = new QueueChooser();
     // encoder state, one per sending thread
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<RecordWriter> writers = ThreadLocal.withInitial(RecordWriter::new);
@@ -158,7 +158,7 @@ public final class ProduceService {
     public void send(Client client, ProduceRequest produceRequest, ProduceCallback answer) {
         try {
             client.principal().requireSendOrSendBack(produceRequest.topic());
-            JobRequest job = produceRequest.options().job();
+            JobRequest job = produceRequest.options().call().job();
             if (job != null) {
                 client.principal().requireSend(produceRequest.topic());
                 JobRequest.requireSupported(produceRequest.topic(), shard.featureLevel());
@@ -173,14 +173,15 @@ public final class ProduceService {
                 requirePartitions(produceRequest, topic);
             }
             if (topic == null) {
-                AutoCreation creation = produceRequest.autoCreation();
+                AutoCreation creation = produceRequest.target().autoCreation();
                 if (creation == null) {
                     throw RejectedException.unknownTopic(produceRequest.topic());
                 }
                 TopicConfig config = newTopic(client, produceRequest.topic(), creation.template(), creation.queues());
                 createTopicAndSend(config, client, produceRequest, answer);
             } else {
-                sendTo(topic, client, validated(produceRequest), answer);
+                MessageSource messages = produceRequest.messages().validated(shard.retriedSends() != null);
+                sendTo(topic, client, produceRequest.with(messages), answer);
             }
         } catch (RejectedException e) {
             if (e.errorCode() == ErrorCode.TOO_LARGE) {
@@ -198,7 +199,7 @@ public final class ProduceService {
         if (topic == null) {
             done.onSuccess(JobOutcome.NOT_PENDING);
         } else {
-            client.submit(JobRule.cancel(topic, request.options(), new LoopCallback<>(client, done)), answer);
+            client.submit(JobRule.cancel(topic, request.options().call(), new LoopCallback<>(client, done)), answer);
         }
     }
 
@@ -215,7 +216,7 @@ public final class ProduceService {
 
         @Override
         public int queueId(int i) {
-            return ProduceRequest.ANY_QUEUE;
+            return SendTarget.ANY_QUEUE;
         }
     }
 
@@ -230,41 +231,57 @@ public final class ProduceService {
             if (client.paysFor(request.topic()) && !mayStoreNothing(request)) {
                 quota.requireSpace(isSendBack(request));
             }
-            if (!request.isAppend() && !(request instanceof AtomicProduceRequest)) {
+            if (!isAppend(request) && !isFromServer(request)) {
                 quota.requireSendRate();
             }
         }
     }
 
     private static boolean isSendBack(ProduceRequest request) {
-        return Names.isRetryTopic(request.topic()) && !(request instanceof AtomicProduceRequest);
+        return Names.isRetryTopic(request.topic()) && !isFromServer(request);
     }
 
     /** Only the shard can tell a retry, a duplicate or a skipped job, which must get its result even at the quota. */
     private boolean mayStoreNothing(ProduceRequest request) {
         Topic topic = shard.catalog().topic(request.topic());
+        SendOptions call = request.options().call();
         return topic != null
-                && !(request instanceof AtomicProduceRequest)
+                && !isFromServer(request)
                 && (isDeduplicated(request, topic)
-                        || request.options().job() != null
-                        || !request.options().requestId().isEmpty()
-                        || (request.isAppend() ? request.sequence() != null : shard.retriedSends() != null));
+                        || call.job() != null
+                        || !call.requestId().isEmpty()
+                        || (request.messages() instanceof ProducedBatch batch && isAppend(request)
+                                ? batch.sequence() != null
+                                : shard.retriedSends() != null));
     }
 
-    private ProduceRequest validated(ProduceRequest request) {
-        byte[] batch = request.clientBatch();
-        return batch == null
-                ? request
-                : new ProducedBatch(request, batch, BatchValidator.ofThread(), shard.retriedSends() != null);
+    private static boolean isAppend(ProduceRequest request) {
+        return request.target() instanceof SendTarget.Append;
+    }
+
+    private static boolean isFromServer(ProduceRequest request) {
+        return request.options().origin() instanceof ServerOrigin;
+    }
+
+    private static boolean isInKafkaTransaction(ProduceRequest request) {
+        return request.messages() instanceof ProducedBatch batch && batch.isTransactional();
     }
 
     private void sendTo(Topic topic, Client client, ProduceRequest produceRequest, ProduceCallback answer) {
-        boolean isSingle = produceRequest.count() == 1 && !produceRequest.isAppend();
-        if (Names.isRetryTopic(topic.name()) && (!isSingle || produceRequest instanceof ProducedBatch)) {
+        MessageSource messages = produceRequest.messages();
+        boolean isSingle = messages.count() == 1 && !isAppend(produceRequest);
+        if (Names.isRetryTopic(topic.name()) && (!isSingle || messages instanceof ProducedBatch)) {
             client.principal().requireSend(topic.name());
         }
-        if (produceRequest instanceof ProducedBatch batch && staysWhole(batch, topic)) {
-            sendWhole(client, batch, topic, answer);
+        if (produceRequest.target() instanceof SendTarget.QueuePerMessage each
+                && each.queueIds().length != messages.count()) {
+            throw new RejectedException(
+                    ErrorCode.BAD_MESSAGE,
+                    "queues: " + each.queueIds().length + " (expected: " + messages.count()
+                            + ", one for each message)");
+        }
+        if (messages instanceof ProducedBatch batch && staysWhole(produceRequest, batch, topic)) {
+            sendWhole(client, produceRequest, batch, topic, answer);
         } else if (isSingle) {
             sendOne(client, produceRequest, topic, answer);
         } else {
@@ -315,7 +332,7 @@ public final class ProduceService {
                 ? topic.partitionCount() == 0
                 : isOutsidePartitionMap.test(request.topic())) {
             throw new RejectedException(
-                    request.routeSize() > 0 ? ErrorCode.STALE_ROUTE : ErrorCode.BUSY,
+                    request.target().routeSize() > 0 ? ErrorCode.STALE_ROUTE : ErrorCode.BUSY,
                     "the topic '" + request.topic() + "' has no partitions in this shard");
         }
     }
@@ -384,11 +401,11 @@ public final class ProduceService {
                 client,
                 answer,
                 topic,
-                queueId(produceRequest, topic, writer),
+                chooser.queueId(produceRequest.target(), 0, topic, writer),
                 properties.kind(),
                 nowMs,
                 route(produceRequest, topic, writer.properties()));
-        if (writer.options().job() != null) {
+        if (writer.options().call().job() != null) {
             submit(produceRequest, placement.job(request, writer, nowMs), nowMs);
         } else if (isExhausted(produceRequest, topic.name(), writer.reconsumeTimes())) {
             deadLetter(produceRequest, request, writer, nowMs);
@@ -420,7 +437,7 @@ public final class ProduceService {
     }
 
     private static boolean isForwardable(ProduceRequest produceRequest) {
-        return produceRequest instanceof AtomicProduceRequest atomic && atomic.isForwardable();
+        return produceRequest.target() instanceof SendTarget.AnyShard;
     }
 
     /** Returns the shard to which the server's own message must be forwarded now, or -1. */
@@ -474,16 +491,17 @@ public final class ProduceService {
     }
 
     /** Returns false if the messages need separate decisions, which includes finding the one that the topic rejects. */
-    private boolean staysWhole(ProducedBatch batch, Topic topic) {
+    private boolean staysWhole(ProduceRequest request, ProducedBatch batch, Topic topic) {
+        int queueId = request.target().queueId();
         BatchSummary summary = batch.summary();
         FeatureLevel level = shard.featureLevel();
         long nowMs = shard.timeMs();
         return level.has(Feature.STORED_BATCHES)
                 && batch.isStorableWhole(shard.limits().recordBytesMax())
-                && (batch.isAppend() || topic.sendRules().sizeProblem(summary.largestBytes()) == null)
-                && batch.queueId() >= 0
-                && batch.queueId() < topic.partitionCount()
-                && !isDeduplicated(batch, topic)
+                && (isAppend(request) || topic.sendRules().sizeProblem(summary.largestBytes()) == null)
+                && queueId >= 0
+                && queueId < topic.partitionCount()
+                && !isDeduplicated(request, topic)
                 && !topic.isPrioritized()
                 && !Names.isInternalTopic(topic.name())
                 && (!topic.isCompacted() || (topic.isCleaned(level) && summary.isKeyed()))
@@ -493,41 +511,38 @@ public final class ProduceService {
 
     /** An aborted message must not suppress its own retry in the next transaction. */
     private static boolean isDeduplicated(ProduceRequest request, Topic topic) {
-        return topic.deduplicationMs() != 0 && !request.isTransactional();
+        return topic.deduplicationMs() != 0 && !isInKafkaTransaction(request);
     }
 
-    private void sendWhole(Client client, ProducedBatch batch, Topic topic, ProduceCallback answer) {
+    private void sendWhole(
+            Client client, ProduceRequest produceRequest, ProducedBatch batch, Topic topic, ProduceCallback answer) {
         long nowMs = shard.timeMs();
         BatchTrailer trailer = batch.trailer();
         var request = new Request(
                 client,
                 answer,
                 topic,
-                batch.queueId(),
+                produceRequest.target().queueId(),
                 trailer != null && trailer.isOrdered(0) ? MessageType.FIFO : MessageType.NORMAL,
                 nowMs,
-                routes.check(topic, batch.routeSize()));
-        submit(batch, placement.whole(request, writer(), batch), nowMs);
+                routes.check(topic, produceRequest.target().routeSize()));
+        submit(produceRequest, placement.whole(request, writer(), produceRequest, batch), nowMs);
     }
 
     private void sendBatch(Client client, ProduceRequest produceRequest, Topic topic, ProduceCallback answer) {
-        int count = produceRequest.count();
+        SendTarget target = produceRequest.target();
+        int count = produceRequest.messages().count();
         long nowMs = shard.timeMs();
         long expectedBytes = checkBatch(produceRequest, topic, count);
         RecordWriter writer = writer();
         EncodedMessage[] messages = new EncodedMessage[count];
         @Nullable MessageId[] ids = new @Nullable MessageId[isDeduplicated(produceRequest, topic) ? count : 0];
-        long[] sendHashes = new long[shard.retriedSends() == null || produceRequest.isAppend() ? 0 : count];
+        long[] sendHashes = new long[shard.retriedSends() == null || isAppend(produceRequest) ? 0 : count];
         UnsafeBuffer records = new UnsafeBuffer(0, 0);
         answer.allocate(records, (int) expectedBytes);
         boolean usesIdRanges = shard.featureLevel().has(Feature.DELTAS);
-        boolean ordersByKey = produceRequest.isAppend() && shard.featureLevel().has(Feature.STORED_BATCHES);
-        int[] queueIds = produceRequest.queueIds();
-        if (queueIds != null && queueIds.length != count) {
-            throw new RejectedException(
-                    ErrorCode.BAD_MESSAGE,
-                    "queues: " + queueIds.length + " (expected: " + count + ", one for each message)");
-        }
+        boolean ordersByKey = isAppend(produceRequest) && shard.featureLevel().has(Feature.STORED_BATCHES);
+        int[] queueIds = target instanceof SendTarget.QueuePerMessage each ? each.queueIds() : null;
         Request request = null;
         PlaceTimers timers = null;
         int end = 0;
@@ -546,10 +561,10 @@ public final class ProduceService {
             if (!isSimilar) {
                 checkBatched(produceRequest, topic, writer, nowMs);
                 if (queueIds != null) {
-                    queueIds[i] = queueId(produceRequest, queueIds[i], topic, writer);
+                    queueIds[i] = chooser.queueId(target, i, topic, writer);
                 }
                 if (request == null) {
-                    int queueId = queueIds == null ? queueId(produceRequest, topic, writer) : queueIds[i];
+                    int queueId = queueIds == null ? chooser.queueId(target, i, topic, writer) : queueIds[i];
                     request = new Request(
                             client,
                             answer,
@@ -560,7 +575,7 @@ public final class ProduceService {
                             route(produceRequest, topic, writer.properties()));
                 } else if (queueIds == null
                         && topic.isPrioritized()
-                        && queueId(produceRequest, topic, writer) != request.queueId()) {
+                        && chooser.queueId(target, i, topic, writer) != request.queueId()) {
                     throw new RejectedException(
                             ErrorCode.WRONG_KIND, "messages of different priorities cannot be sent together");
                 }
@@ -595,8 +610,8 @@ public final class ProduceService {
         Request first = Objects.requireNonNull(request);
         submit(
                 produceRequest,
-                produceRequest.isAppend()
-                        ? placement.producerBatch(first, messages, ids, timers, produceRequest)
+                target instanceof SendTarget.Append append && produceRequest.messages() instanceof ProducedBatch batch
+                        ? placement.producerBatch(first, messages, ids, timers, append, batch)
                         : placement.batch(first, messages, ids, sendHashes, queueIds),
                 nowMs);
     }
@@ -604,13 +619,13 @@ public final class ProduceService {
     private static void checkBatched(ProduceRequest produceRequest, Topic topic, RecordWriter writer, long nowMs) {
         SentProperties properties = writer.parse(nowMs);
         check(produceRequest, topic, properties);
-        if (produceRequest.isTransactional() && properties.isTimed()) {
+        if (isInKafkaTransaction(produceRequest) && properties.isTimed()) {
             throw new RejectedException(
                     ErrorCode.WRONG_KIND,
                     "a record with a delay header cannot be part of a transaction, because it gets its offset only when it is due");
         }
         if (properties.isTransactional()
-                || (properties.isTimed() && (!produceRequest.isAppend() || properties.isCancelling()))
+                || (properties.isTimed() && (!isAppend(produceRequest) || properties.isCancelling()))
                 || writer.delayLevel() > 0) {
             throw new RejectedException(
                     ErrorCode.WRONG_KIND, "a " + properties.kind() + " message cannot be sent with others");
@@ -622,22 +637,18 @@ public final class ProduceService {
         if (count == 0) {
             throw new RejectedException(ErrorCode.BAD_MESSAGE, "messages: 0 (expected: at least one)");
         }
-        if (count > produceRequest.countMax()) {
-            throw new RejectedException(
-                    ErrorCode.TOO_LARGE,
-                    "messages: " + count + " (expected: at most " + produceRequest.countMax() + " at once)");
-        }
         if (Names.isRetryTopic(topic.name())) {
             throw new RejectedException(ErrorCode.BAD_MESSAGE, "a batch cannot be sent to a retry topic");
         }
-        if (produceRequest.isTransactional() && Names.isInternalTopic(topic.name())) {
+        if (isInKafkaTransaction(produceRequest) && Names.isInternalTopic(topic.name())) {
             throw new RejectedException(
                     ErrorCode.WRONG_KIND, "a transaction cannot write to the internal topic '" + topic.name() + "'");
         }
-        long recordBytes = produceRequest.contentBytes()
+        long contentBytes = produceRequest.messages().contentBytes();
+        long recordBytes = contentBytes
                 + (long) count * (RECORD_BYTES_EXPECTED + topic.name().length());
         long leastBytes = (long) count * CommandLimits.messageBytes(MessageRecordLayout.RECORD_BYTES_MIN, 0);
-        String problem = shard.limits().commandProblem(Math.max(leastBytes, produceRequest.contentBytes()));
+        String problem = shard.limits().commandProblem(Math.max(leastBytes, contentBytes));
         if (problem != null) {
             throw new RejectedException(ErrorCode.TOO_LARGE, problem);
         }
@@ -651,10 +662,10 @@ public final class ProduceService {
         }
         Client client = command.request().client();
 
-        // An atomic request comes from the server itself. Its ids are new, and it must keep its order with other
-        // writes. The repeats of a keyed job all come to one shard.
-        boolean mayAskOthers = !(produceRequest instanceof AtomicProduceRequest)
-                && produceRequest.options().job() == null;
+        // The server's own send has new ids, and must keep its order with other writes.
+        // The repeats of a keyed job all come to one shard.
+        boolean mayAskOthers =
+                !isFromServer(produceRequest) && produceRequest.options().call().job() == null;
         command.chargeTo(quotaOf(client.payer()), isSendBack(produceRequest));
         TimerCallRule retry = command.retry();
         if (retry == null) {
@@ -693,7 +704,7 @@ public final class ProduceService {
                     ErrorCode.WRONG_KIND,
                     PropertyNames.LITE_TOPIC + ": set (expected: none, there are no lite topics)");
         }
-        if (produceRequest.enforcesMessageType()) {
+        if (produceRequest.options().enforcesMessageType()) {
             Set<MessageType> accepted = MessageType.acceptedBy(topic.config().attributes());
             if (!accepted.contains(properties.kind())) {
                 throw new RejectedException(
@@ -704,53 +715,15 @@ public final class ProduceService {
         }
     }
 
-    /**
-     * Chooses the queue. A retired queue (one left over after the topic's queue count was reduced) is still being
-     * drained, and accepts messages that name it explicitly. In a priority topic the message's priority selects the
-     * queue, unless the message has an ordering key.
-     */
-    private int queueId(ProduceRequest produceRequest, Topic topic, RecordWriter writer) {
-        return queueId(produceRequest, produceRequest.queueId(), topic, writer);
-    }
-
-    private int queueId(ProduceRequest produceRequest, int queueId, Topic topic, RecordWriter writer) {
-        if (queueId >= topic.partitionCount()) {
-            throw new RejectedException(
-                    ErrorCode.ILLEGAL,
-                    "queueId: " + queueId + " (expected: less than " + topic.partitionCount() + ", which is how many '"
-                            + topic.name() + "' has)");
-        }
-        if (topic.isPrioritized() && !writer.properties().isOrdered()) {
-            int selected = Priority.queueId(writer.property(PropertyNames.PRIORITY), topic.writeQueues());
-            if (selected != queueId && produceRequest.requiresQueue()) {
-                throw new RejectedException(ErrorCode.ILLEGAL, Priority.partitionMismatch(queueId, selected));
-            }
-            return selected;
-        }
-        if (queueId >= 0) {
-            return queueId;
-        }
-        String key = null;
-        if (writer.properties().isOrdered()) {
-            key = writer.property(PropertyNames.SHARDING_KEY);
-        } else if (writer.properties().isKeyed()) {
-            key = Partitioner.key(writer::property);
-        }
-        return key != null
-                ? Partitioner.queue(topic, key)
-                : Math.floorMod(rotation.counter(topic.name()).getAndIncrement(), topic.writeQueues());
-    }
-
     private RouteCheck.@Nullable Checked route(ProduceRequest produceRequest, Topic topic, SentProperties properties) {
-        boolean isOwnSendByKey = produceRequest instanceof AtomicProduceRequest
-                && (properties.isOrdered() || properties.isKeyed())
-                && produceRequest.queueId() == ProduceRequest.ANY_QUEUE;
+        SendTarget target = produceRequest.target();
+        boolean isOwnSendByKey =
+                target instanceof SendTarget.AnyShard && (properties.isOrdered() || properties.isKeyed());
         // The client ends a transaction in the shard that it has chosen, so the message follows its key only
         // afterwards.
-        boolean isHalfByKey = properties.isTransactional()
-                && properties.isOrdered()
-                && produceRequest.queueId() == ProduceRequest.ANY_QUEUE;
-        return isOwnSendByKey || isHalfByKey ? routes.current(topic) : routes.check(topic, produceRequest.routeSize());
+        boolean isHalfByKey =
+                properties.isTransactional() && properties.isOrdered() && target instanceof SendTarget.AnyQueue;
+        return isOwnSendByKey || isHalfByKey ? routes.current(topic) : routes.check(topic, target.routeSize());
     }
 
     private boolean isExhausted(ProduceRequest produceRequest, String topic, int reconsumeTimes) {
@@ -759,7 +732,7 @@ public final class ProduceService {
         }
         String group = Names.groupOfRetryTopic(topic);
         return ResendRule.isExhausted(
-                group(group), reconsumeTimes, produceRequest.retryMax(), consumesInOrder.test(group));
+                group(group), reconsumeTimes, produceRequest.options().retryMax(), consumesInOrder.test(group));
     }
 
     private GroupConfig group(String name) {

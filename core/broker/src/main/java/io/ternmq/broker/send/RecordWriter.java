@@ -18,7 +18,8 @@ import io.ternmq.protocol.message.WideRecords;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceRequest;
-import io.ternmq.protocol.send.SendOptions;
+import io.ternmq.protocol.send.SendTarget;
+import io.ternmq.protocol.send.StoreOptions;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
@@ -56,12 +57,9 @@ final class RecordWriter {
     private String lastTopic = "";
     private byte[] lastTopicBytes = {};
     private String topic = "";
-    private String producerGroup = "";
-    private SendOptions options = SendOptions.NONE;
-    private AppendRule alongside = AppendRule.NONE;
+    private StoreOptions options = StoreOptions.STANDARD;
     private boolean allowsWide;
-    private boolean retriesUnmarked;
-    private boolean hasTrustedOrigin;
+    private boolean isAppend;
 
     private FeatureLevel level = FeatureLevel.OLDEST;
     private int bodyBytesMax;
@@ -88,12 +86,9 @@ final class RecordWriter {
 
     void begin(ProduceRequest produceRequest, String sentTo) {
         topic = sentTo;
-        allowsWide = produceRequest.allowsWide() && level.has(Feature.WIDE_RECORDS);
-        producerGroup = produceRequest.producerGroup();
+        allowsWide = produceRequest.options().allowsWide() && level.has(Feature.WIDE_RECORDS);
         options = produceRequest.options();
-        retriesUnmarked = produceRequest.retriesUnmarked();
-        alongside = produceRequest instanceof AtomicProduceRequest atomic ? atomic.alongside() : AppendRule.NONE;
-        hasTrustedOrigin = produceRequest instanceof AtomicProduceRequest atomic && atomic.hasTrustedOrigin();
+        isAppend = produceRequest.target() instanceof SendTarget.Append;
         if (template != null) {
             template.clear();
         }
@@ -102,19 +97,19 @@ final class RecordWriter {
     /** Loads the request's next message. Either {@link #parse} or a successful {@link #measureSimilar} must follow. */
     void load(ProduceRequest produceRequest, SendRules rules, long nowMs) {
         fields.clear();
-        produceRequest.next(fields);
+        produceRequest.messages().next(fields);
         if (fields.bodyLength() > MessageRecordLayout.BODY_BYTES_MAX) {
-            admitLarge(produceRequest);
+            admitLarge();
         }
-        apply(rules, produceRequest.isAppend(), nowMs);
+        apply(rules, isAppend, nowMs);
         if (fields.propertiesBytes().capacity() > MessageRecordLayout.PROPERTIES_BYTES_MAX) {
             checkWide();
         }
     }
 
     /** Only Kafka's and MQTT's clients may send such a body, and the server itself, which may be sending it again. */
-    private void admitLarge(ProduceRequest produceRequest) {
-        if (!produceRequest.isAppend() && !(produceRequest instanceof AtomicProduceRequest)) {
+    private void admitLarge() {
+        if (!isAppend && !(options.origin() instanceof ServerOrigin)) {
             return; // the encoder rejects it
         }
         if (fields.bodyLength() > bodyBytesMax) {
@@ -143,11 +138,11 @@ final class RecordWriter {
     }
 
     /** Like {@link #next}, for the one record that holds a whole batch. */
-    void loadWhole(ProducedBatch batch, Topic sentTo, long nowMs) {
-        begin(batch, sentTo.name());
+    void loadWhole(ProduceRequest produceRequest, ProducedBatch batch, Topic sentTo, long nowMs) {
+        begin(produceRequest, sentTo.name());
         batch.whole(fields.clear());
         apply(sentTo.sendRules(), true, nowMs);
-        if (batch.isAppend()) {
+        if (isAppend) {
             orderByKey();
         }
         scan();
@@ -163,8 +158,8 @@ final class RecordWriter {
      *
      * @throws RejectedException if the topic does not accept the message
      */
-    private void apply(SendRules rules, boolean isAppend, long nowMs) {
-        String problem = isAppend
+    private void apply(SendRules rules, boolean isSizeChecked, long nowMs) {
+        String problem = isSizeChecked
                 ? null
                 : rules.sizeProblem(
                         (long) fields.bodyLength() + fields.propertiesBytes().capacity());
@@ -222,7 +217,7 @@ final class RecordWriter {
     /** Parses and normalises the loaded message's properties. */
     SentProperties parse(long nowMs) {
         scan();
-        if (!hasTrustedOrigin) {
+        if (!(options.origin() instanceof ServerOrigin server && server.isTrusted())) {
             disownMqttOrigin();
             if (properties.hasPayer()) {
                 change(all -> all.remove(PropertyNames.PAYER));
@@ -275,20 +270,12 @@ final class RecordWriter {
         scan();
     }
 
-    String producerGroup() {
-        return producerGroup;
-    }
-
-    boolean retriesUnmarked() {
-        return retriesUnmarked;
-    }
-
-    SendOptions options() {
+    StoreOptions options() {
         return options;
     }
 
     AppendRule alongside() {
-        return alongside;
+        return options.origin() instanceof ServerOrigin server ? server.alongside() : AppendRule.NONE;
     }
 
     int reconsumeTimes() {

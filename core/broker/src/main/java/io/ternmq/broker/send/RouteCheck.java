@@ -6,7 +6,7 @@ import io.ternmq.protocol.partition.Fences;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.send.SendTarget;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Catalog;
@@ -54,7 +54,7 @@ final class RouteCheck {
     /**
      * Returns null if there is nothing to confirm.
      *
-     * @param routeSize see {@link ProduceRequest#routeSize}
+     * @param routeSize see {@link SendTarget#routeSize}
      * @throws RejectedException if the sender must look up the route again
      */
     @Nullable

@@ -47,7 +47,7 @@ final class SendAfterTopicCreation implements Callback<Topic> {
     private void end() {
         if (!released) {
             released = true;
-            retained.release();
+            retained.messages().release();
         }
     }
 }

@@ -170,7 +170,8 @@ class ForwardingTest {
                 new InternalProducer(first.broker(), new ProduceOptions(HostAddress.of(new byte[4], 1), "", false));
         for (int i = 0; i < count; i++) {
             String key = "k" + sent.size();
-            producer.sendEventually(new ResendRequest("orders", Map.of(PropertyNames.KEYS, key), new byte[1], 0, 0, 0));
+            producer.sendEventually(new ResendRequest("orders", Map.of(PropertyNames.KEYS, key), new byte[1], 0, 0, 0)
+                    .toProduceRequest());
             sent.add(key);
         }
         assertThat(pendingCount(first)).isPositive();

@@ -4,8 +4,7 @@ import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.UniqueKeys;
-import io.ternmq.protocol.send.BatchLink;
-import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.send.MessageSource;
 import io.ternmq.protocol.send.ProducerSequence;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -16,22 +15,18 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A producer's valid record batch for one partition. The broker stores it whole, or asks for its single messages. */
-public final class ProducedBatch implements ProduceRequest {
+public final class ProducedBatch implements MessageSource {
     /** The most bytes that the records of one batch may have after decompression, unless bodies may be large. */
     public static final int RECORDS_BYTES_MAX = 8 << 20;
 
     /** An upper bound for a record's fixed fields, topic and id. */
     private static final int OVERHEAD_BYTES = 512 + MessageRecordLayout.TOPIC_BYTES_MAX;
 
-    private final String topic;
-    private final int queue;
     private final ByteBuffer batch;
     private final String firstId;
     private final BatchSummary summary;
     private final @Nullable BatchTrailer trailer;
-    private final int routeSize;
     private final int[] bodyCrcs;
-    private @Nullable BatchLink link;
     private @Nullable Consumer<MessageFields> singles;
     private int decoded;
 
@@ -39,40 +34,33 @@ public final class ProducedBatch implements ProduceRequest {
      * @param batch on the heap, from index 0; not copied
      * @throws InvalidBatchException unless the buffer holds exactly one valid batch
      */
-    public ProducedBatch(String topic, int queue, ByteBuffer batch, BatchValidator validator, long nowMs) {
-        this(topic, queue, batch, validator, nowMs, MessageRecordLayout.BODY_BYTES_MAX);
+    public ProducedBatch(String topic, ByteBuffer batch, BatchValidator validator, long nowMs) {
+        this(topic, batch, validator, nowMs, MessageRecordLayout.BODY_BYTES_MAX);
     }
 
     /** @param bodyBytesMax the server's limit, which determines how far the batch may expand */
-    public ProducedBatch(
-            String topic, int queue, ByteBuffer batch, BatchValidator validator, long nowMs, int bodyBytesMax) {
-        this.topic = topic;
-        this.queue = queue;
+    public ProducedBatch(String topic, ByteBuffer batch, BatchValidator validator, long nowMs, int bodyBytesMax) {
         this.batch = batch;
         this.firstId = UniqueKeys.of(UniqueKeys.newPrefix(nowMs), 0);
         this.trailer = null;
-        this.routeSize = 0;
         this.bodyCrcs = new int[0];
         this.summary = validator.validate(topic, batch, recordsBytesMax(bodyBytesMax), new BatchIds(firstId, null));
     }
 
     /**
-     * Validates a request's {@linkplain ProduceRequest#clientBatch batch of TernMQ's client}.
+     * Validates the output of a {@link ClientBatchWriter}.
      *
      * @param needsBodyCrcs whether {@link #bodyCrc} will be called
      * @throws InvalidBatchException if the batch is invalid
      * @throws MalformedMessageException if its trailer is
      */
-    public ProducedBatch(ProduceRequest request, byte[] body, BatchValidator validator, boolean needsBodyCrcs) {
+    public ProducedBatch(String topic, byte[] body, BatchValidator validator, boolean needsBodyCrcs) {
         int end = body.length < BatchLayout.RECORDS
                 ? 0
                 : BatchLayout.LEADER_EPOCH + ByteBuffer.wrap(body).getInt(BatchLayout.LENGTH);
         if (end < BatchLayout.RECORDS || end > body.length) {
             throw InvalidBatchException.malformed("records", body.length + " bytes", "one batch and its trailer");
         }
-        this.topic = request.topic();
-        this.queue = request.queueId();
-        this.routeSize = request.routeSize();
         this.batch = ByteBuffer.wrap(body, 0, end);
         if (!BatchCompression.includes(BatchCompression.available(), BatchCompression.of(batch))) {
             throw InvalidBatchException.malformed(
@@ -102,11 +90,6 @@ public final class ProducedBatch implements ProduceRequest {
         return bodyCrcs[i];
     }
 
-    @Override
-    public int routeSize() {
-        return routeSize;
-    }
-
     /** Reads the header of a batch that may be invalid. Returns null if it names no idempotent producer. */
     public static @Nullable ProducerSequence sequenceOf(ByteBuffer batch) {
         long producerId = batch.limit() < BatchLayout.RECORDS ? -1 : batch.getLong(BatchLayout.PRODUCER_ID);
@@ -124,7 +107,7 @@ public final class ProducedBatch implements ProduceRequest {
                 && (batch.getShort(BatchLayout.ATTRIBUTES) & BatchLayout.TRANSACTIONAL) != 0;
     }
 
-    @Override
+    /** Returns whether the messages belong to the open transaction of a Kafka producer. */
     public boolean isTransactional() {
         return isTransactional(batch);
     }
@@ -182,21 +165,6 @@ public final class ProducedBatch implements ProduceRequest {
     }
 
     @Override
-    public String topic() {
-        return topic;
-    }
-
-    @Override
-    public int queueId() {
-        return queue;
-    }
-
-    @Override
-    public boolean isAppend() {
-        return trailer == null;
-    }
-
-    @Override
     public int count() {
         return summary.count();
     }
@@ -211,18 +179,15 @@ public final class ProducedBatch implements ProduceRequest {
         return summary.recordsBytes();
     }
 
-    @Override
+    /** Returns the sequence number by which a repeated batch is recognized; null if the producer has none. */
     public @Nullable ProducerSequence sequence() {
         return sequenceOf(batch);
     }
 
-    public void setLink(BatchLink link) {
-        this.link = link;
-    }
-
     @Override
-    public @Nullable BatchLink link() {
-        return link;
+    public MessageSource retain() {
+        singles = null;
+        return this;
     }
 
     @Override

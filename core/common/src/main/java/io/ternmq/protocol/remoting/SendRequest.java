@@ -15,7 +15,7 @@ public final class SendRequest {
      */
     public static final String WITHOUT_IDS = "noIds";
 
-    /** A request field that only TernMQ's client sets; see {@link io.ternmq.protocol.send.ProduceRequest#routeSize}. */
+    /** A request field that only TernMQ's client sets; see {@link io.ternmq.protocol.send.SendTarget#routeSize}. */
     public static final String ROUTE_SIZE = "routeSize";
 
     /** A request field that only TernMQ's client sets; see {@link io.ternmq.protocol.message.BatchBody#bornTimestamp}. */

@@ -1,7 +1,7 @@
 package io.ternmq.protocol.send;
 
 /**
- * The result of an {@linkplain ProduceRequest#isAppend append}.
+ * The result of an {@link SendTarget.Append}.
  *
  * @param baseOffset see {@link StoredMessages#baseOffset}
  * @param appendTimeMs the timestamp that has replaced the producer's, or {@link #NO_TIME}

@@ -17,7 +17,7 @@ public interface StoredMessages {
     long offset(int i);
 
     /**
-     * Returns the result of an {@linkplain ProduceRequest#isAppend append}, for which nothing else here is valid: the
+     * Returns the result of an {@link SendTarget.Append}, for which nothing else here is valid: the
      * first message's offset, or -1 if timed or duplicate messages keep the offsets from being consecutive.
      */
     default long baseOffset() {

@@ -97,7 +97,7 @@ class BatchValidatorFuzzTest {
     private boolean isAccepted(ByteBuffer bytes) {
         ProducedBatch batch;
         try {
-            batch = new ProducedBatch("t", 0, bytes, validator, 1_700_000_000_000L);
+            batch = new ProducedBatch("t", bytes, validator, 1_700_000_000_000L);
         } catch (InvalidBatchException e) {
             return false;
         }

@@ -13,6 +13,8 @@ import io.ternmq.protocol.send.Appended;
 import io.ternmq.protocol.send.BatchLink;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.send.SendTarget;
+import io.ternmq.protocol.send.StoreOptions;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +34,6 @@ public record AppendBatch(
         try {
             produced = new ProducedBatch(
                     topic,
-                    queueId,
                     ByteBuffer.wrap(batch),
                     BatchValidator.ofThread(),
                     shard.node().timeMs(),
@@ -41,15 +42,19 @@ public record AppendBatch(
             callback.onRejected(new RejectedException(ErrorCode.BAD_MESSAGE, String.valueOf(invalid.getMessage())));
             return;
         }
-        if (link != null) {
-            produced.setLink(link);
-        }
-        store(shard, client, produced, callback);
+        store(shard, client, new SendTarget.Append(topic, queueId, link), produced, callback);
     }
 
-    public static void store(LocalShard shard, Client client, ProduceRequest request, Callback<Appended> callback) {
+    static void store(
+            LocalShard shard,
+            Client client,
+            SendTarget.Append target,
+            ProducedBatch batch,
+            Callback<Appended> callback) {
         ProduceCallback appended =
                 ProduceCallback.mapping(callback, stored -> new Appended(stored.baseOffset(), stored.appendTimeMs()));
-        BrokerServices.of(shard).produce.send(client, request, appended);
+        BrokerServices.of(shard)
+                .produce
+                .send(client, new ProduceRequest(batch, target, StoreOptions.STANDARD), appended);
     }
 }

@@ -14,15 +14,11 @@ import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRef;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.node.ShardRouter;
-import io.ternmq.node.legacy.AppendLinkedMessages;
-import io.ternmq.node.legacy.AppendMessages;
-import io.ternmq.node.legacy.ChangeJob;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.attribute.SendRules;
 import io.ternmq.protocol.attribute.ShareGroupAttributes;
 import io.ternmq.protocol.batch.ProducedBatch;
-import io.ternmq.protocol.message.MalformedMessageException;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordSink;
@@ -40,8 +36,10 @@ import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.Appended;
+import io.ternmq.protocol.send.MessageSource;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.send.SendTarget;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
@@ -97,7 +95,6 @@ public final class Messaging {
     public static void register(Node node) {
         node.register(
                 StoreMessages.class,
-                ChangeJob.class,
                 FindOrCreateTopic.class,
                 FindDuplicates.class,
                 CancelAttempts.class,
@@ -112,8 +109,6 @@ public final class Messaging {
                 OffsetRequest.class,
                 ReadPartitions.class,
                 AwaitPartitions.class,
-                AppendMessages.class,
-                AppendLinkedMessages.class,
                 AppendBatch.class,
                 FindOffset.class,
                 ForwardTransport.StoreForwarded.class,
@@ -226,29 +221,31 @@ public final class Messaging {
             ProduceRequest request,
             ProduceCallback callback) {
         MessageFields fields = new MessageFields();
-        List<Outgoing> messages = new ArrayList<>(request.count());
-        for (int i = 0; i < request.count(); i++) {
-            request.next(fields.clear());
+        MessageSource source = request.messages();
+        List<Outgoing> messages = new ArrayList<>(source.count());
+        for (int i = 0; i < source.count(); i++) {
+            source.next(fields.clear());
             messages.add(Outgoing.of(fields));
         }
         // count the send here, because the node that stores it cannot apply this connection's rate limit
         if (target.local() == null) {
-            caller.onSent(request.count(), request.contentBytes(), arrivedAt.timeMs());
+            caller.onSent(source.count(), source.contentBytes(), arrivedAt.timeMs());
         }
         Send send = Send.of(profile, request.topic(), messages);
         send(caller, send, callback.after(sent -> callback.onSuccess(new ForwardedSend(sent.receipts()))));
     }
 
     /**
-     * Stores the messages atomically in the partition of this shard that the request names. The request's
-     * buffers may be reused once this returns. They are copied only if another node leads the shard.
+     * Stores a Kafka producer's batch atomically in a partition of this shard. The batch's buffer may be reused once
+     * this returns. It is copied only if another node leads the shard.
      */
-    public void append(Caller caller, int shard, ProducedBatch request, Callback<Appended> callback) {
+    public void append(
+            Caller caller, int shard, SendTarget.Append target, ProducedBatch batch, Callback<Appended> callback) {
         ShardHandle leader = router.shard(shard);
         LocalShard local = leader.local();
         try {
-            Topic topic = leader.catalog().topic(request.topic());
-            String problem = (topic == null ? SendRules.NONE : topic.sendRules()).sizeProblem(request.sentBytes());
+            Topic topic = leader.catalog().topic(target.topic());
+            String problem = (topic == null ? SendRules.NONE : topic.sendRules()).sizeProblem(batch.sentBytes());
             if (problem != null) {
                 node.memory()
                         .limits()
@@ -258,23 +255,16 @@ public final class Messaging {
                 throw new RejectedException(ErrorCode.TOO_LARGE, problem);
             }
             if (local != null) {
-                AppendBatch.store(local, local.client(caller), request, callback);
+                AppendBatch.store(local, local.client(caller), target, batch, callback);
                 return;
             }
-            caller.principal().requireSend(request.topic());
+            caller.principal().requireSend(target.topic());
             // count the send here, because the node that stores it cannot apply this connection's rate limit
-            caller.onSent(request.count(), request.sentBytes(), node.timeMs());
-            // This node's catalog may lag, and the older request would drop the transaction.
-            if (leader.catalog().featureLevel().has(Feature.STORED_BATCHES) || request.isTransactional()) {
-                var append = new AppendBatch(request.topic(), request.queueId(), request.copyOfBytes(), request.link());
-                var unused = leader.call(caller, append, callback);
-            } else {
-                AppendMessages.call(leader, caller, request, callback);
-            }
+            caller.onSent(batch.count(), batch.sentBytes(), node.timeMs());
+            var append = new AppendBatch(target.topic(), target.queueId(), batch.copyOfBytes(), target.link());
+            var unused = leader.call(caller, append, callback);
         } catch (RejectedException rejection) {
             callback.onRejected(rejection);
-        } catch (MalformedMessageException e) {
-            callback.onRejected(new RejectedException(ErrorCode.BAD_MESSAGE, String.valueOf(e.getMessage())));
         }
     }
 

@@ -1,5 +1,8 @@
 package io.ternmq.node.messaging;
 
+import io.ternmq.protocol.send.AutoCreation;
+import io.ternmq.protocol.send.SendOrigin;
+import io.ternmq.protocol.send.StoreOptions;
 import io.ternmq.shard.timer.TimerRule;
 import java.util.Locale;
 
@@ -24,6 +27,8 @@ public enum Profile {
 
     /** The number of partitions per shard of an auto-created topic, if the send does not request a number. */
     public static final int NEW_TOPIC_PARTITIONS = 8;
+
+    public static final AutoCreation NEW_TOPIC = AutoCreation.of(NEW_TOPIC_PARTITIONS);
 
     /** The longest delay of a timed message. */
     public static final long DELAY_MS_MAX = TimerRule.DELAY_MS_MAX;
@@ -97,9 +102,9 @@ public enum Profile {
         return this == REMOTING;
     }
 
-    /** Returns whether sends must match the topic's declared message type. Only gRPC clients know that type. */
-    public boolean enforcesMessageType() {
-        return this == GRPC;
+    /** Returns the options of a routed send. */
+    StoreOptions storeOptions() {
+        return this == GRPC ? StoreOptions.of(SendOrigin.ClientKind.GRPC_ROUTED) : StoreOptions.STANDARD;
     }
 
     /**

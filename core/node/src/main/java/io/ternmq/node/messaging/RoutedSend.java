@@ -4,14 +4,12 @@ import io.ternmq.admin.MessageKeys;
 import io.ternmq.node.Caller;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
-import io.ternmq.node.legacy.ChangeJob;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.JobOutcome;
 import io.ternmq.protocol.send.JobRequest;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Partitioner;
 import java.util.Iterator;
 import java.util.function.Function;
@@ -127,10 +125,6 @@ final class RoutedSend implements Callback<Sent> {
     private void storeIn(ShardHandle target) {
         shard = target;
         JobRequest job = send.options().job();
-        if (job != null && !router.metadata().catalog().featureLevel().has(Feature.SEND_OPTIONS)) {
-            var unused = target.call(caller, new ChangeJob(send, job), after(outcome -> onSuccess(Sent.of(outcome))));
-            return;
-        }
         // Another shard's rejection lets the send move on, instead of waiting there for the topic's creation.
         boolean mayCreate =
                 send.profile().createsTopics() && (target.number() == 0 || send.broker() != null || job != null);

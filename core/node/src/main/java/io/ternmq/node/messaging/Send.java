@@ -3,8 +3,8 @@ package io.ternmq.node.messaging;
 import io.ternmq.admin.WireName;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.UniqueKeys;
-import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.protocol.send.SendOptions;
+import io.ternmq.protocol.send.SendTarget;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -25,7 +25,7 @@ public record Send(
         @WireName("partition") int queueId,
         List<Outgoing> messages,
         SendOptions options) {
-    public static final int ANY_QUEUE = ProduceRequest.ANY_QUEUE;
+    public static final int ANY_QUEUE = SendTarget.ANY_QUEUE;
 
     public Send {
         options = Objects.requireNonNullElse(options, SendOptions.NONE); // from a node of version 0.4

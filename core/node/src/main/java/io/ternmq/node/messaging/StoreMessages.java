@@ -11,16 +11,17 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.AutoCreation;
 import io.ternmq.protocol.send.JobRequest;
+import io.ternmq.protocol.send.MessageSource;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
-import io.ternmq.protocol.send.SendOptions;
+import io.ternmq.protocol.send.SendTarget;
+import io.ternmq.protocol.send.StoreOptions;
 import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Topic;
-import org.jspecify.annotations.Nullable;
 
 /**
  * @param mayCreate whether a missing topic is auto-created, if the server allows that
- * @param routeSize see {@link ProduceRequest#routeSize}
+ * @param routeSize see {@link SendTarget#routeSize}
  */
 public record StoreMessages(Send send, boolean mayCreate, int routeSize) implements ShardRequest<Sent> {
     @Override
@@ -35,7 +36,15 @@ public record StoreMessages(Send send, boolean mayCreate, int routeSize) impleme
         }
         String broker = shard.identity().brokerName();
         ProduceCallback sent = ProduceCallback.mapping(callback, stored -> Sent.of(broker, stored));
-        BrokerServices.of(shard).creations.send(client, new Cursor(), sent);
+        StoreOptions options = send.profile().storeOptions().with(send.options());
+        BrokerServices.of(shard).creations.send(client, new ProduceRequest(new Cursor(), target(), options), sent);
+    }
+
+    private SendTarget target() {
+        AutoCreation creation = mayCreate && !send.options().isCancel() ? Profile.NEW_TOPIC : null;
+        return send.queueId() == Send.ANY_QUEUE
+                ? new SendTarget.AnyQueue(send.topic(), creation, routeSize)
+                : new SendTarget.ExactQueue(send.topic(), creation, send.queueId());
     }
 
     /** A replicated shard deduplicates retries by message id. Redriven messages are never deduplicated. */
@@ -50,33 +59,8 @@ public record StoreMessages(Send send, boolean mayCreate, int routeSize) impleme
                         && !message.properties().containsKey(PropertyNames.REDRIVEN_FROM));
     }
 
-    private final class Cursor implements ProduceRequest {
+    private final class Cursor implements MessageSource {
         private int next;
-
-        @Override
-        public SendOptions options() {
-            return send.options();
-        }
-
-        @Override
-        public String topic() {
-            return send.topic();
-        }
-
-        @Override
-        public int queueId() {
-            return send.queueId();
-        }
-
-        @Override
-        public boolean requiresQueue() {
-            return send.queueId() != Send.ANY_QUEUE;
-        }
-
-        @Override
-        public int routeSize() {
-            return routeSize;
-        }
 
         @Override
         public int count() {
@@ -96,17 +80,7 @@ public record StoreMessages(Send send, boolean mayCreate, int routeSize) impleme
         }
 
         @Override
-        public @Nullable AutoCreation autoCreation() {
-            return mayCreate && !send.options().isCancel() ? AutoCreation.of(Profile.NEW_TOPIC_PARTITIONS) : null;
-        }
-
-        @Override
-        public boolean enforcesMessageType() {
-            return send.profile().enforcesMessageType();
-        }
-
-        @Override
-        public ProduceRequest retain() {
+        public MessageSource retain() {
             return new Cursor();
         }
     }

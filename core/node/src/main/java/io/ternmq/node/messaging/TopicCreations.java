@@ -58,7 +58,8 @@ final class TopicCreations {
 
     void send(Client client, ProduceRequest request, ProduceCallback callback) {
         List<WaitingSend> earlier = waiting.isEmpty() ? null : waiting.get(new Key(client, request.topic()));
-        AutoCreation creation = earlier == null && isMissing(request.topic()) ? request.autoCreation() : null;
+        AutoCreation creation =
+                earlier == null && isMissing(request.topic()) ? request.target().autoCreation() : null;
         if (earlier == null && creation == null) {
             produce.send(client, request, callback);
             return;
@@ -83,7 +84,7 @@ final class TopicCreations {
 
     private WaitingSend retain(Client client, ProduceRequest request, ProduceCallback callback) {
         client.principal().requireSend(request.topic());
-        long bytes = request.contentBytes() + SEND_BYTES;
+        long bytes = request.messages().contentBytes() + SEND_BYTES;
         if (!node.memory().tryCharge(MemoryUse.REQUESTS, client.owner(), bytes)) {
             throw RejectedException.overBudget(node.memory(), MemoryUse.REQUESTS, client.owner());
         }
@@ -143,7 +144,7 @@ final class TopicCreations {
                     send.callback.onRejected(
                             new RejectedException(ErrorCode.BAD_MESSAGE, String.valueOf(invalid.getMessage())));
                 } finally {
-                    send.request.release();
+                    send.request.messages().release();
                 }
             }
         });

@@ -23,6 +23,10 @@ import io.ternmq.grpc.convert.TransactionId;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.Profile;
+import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.send.SendOrigin;
+import io.ternmq.protocol.send.SendTarget;
+import io.ternmq.protocol.send.StoreOptions;
 import java.util.List;
 
 /**
@@ -30,6 +34,7 @@ import java.util.List;
  * event loop.
  */
 public final class SendHandler {
+    private static final StoreOptions OPTIONS = StoreOptions.of(SendOrigin.ClientKind.GRPC);
 
     private final Messaging messaging;
     private final LocalShard shard;
@@ -63,7 +68,11 @@ public final class SendHandler {
         if (producer != null) { // register for transaction checks, even if the client never declared this topic
             registrar.addTransactionTopic(producer, topic);
         }
-        var produce = new GrpcProduceRequest(topic, messages, request.getSerializedSize(), shard.timeMs());
+        // gRPC clients have no producer groups, so any producer of the topic may get transaction checks.
+        var produce = new ProduceRequest(
+                new GrpcMessageSource(messages, request.getSerializedSize(), shard.timeMs()),
+                new SendTarget.AnyQueue(topic, null, 0),
+                OPTIONS.withProducerGroup(topic));
         var responder =
                 new GrpcSendResponder(grpcCall, rateLimiter, shard.identity().brokerName(), ids, isHalf);
         String orderingKey = messages.get(0).getSystemProperties().getMessageGroup();
@@ -120,8 +129,10 @@ public final class SendHandler {
             throw new CallRejectedException(Code.MESSAGE_CORRUPTED, "no message to send");
         }
         Resource named = messages.get(0).getTopic();
-        if (!messages.stream().allMatch(message -> message.getTopic().equals(named))) {
-            throw new CallRejectedException(Code.MESSAGE_CORRUPTED, "topic in message is not same");
+        for (int i = 1; i < messages.size(); i++) {
+            if (!messages.get(i).getTopic().equals(named)) {
+                throw new CallRejectedException(Code.MESSAGE_CORRUPTED, "topic in message is not same");
+            }
         }
         return NameRules.topic(named);
     }

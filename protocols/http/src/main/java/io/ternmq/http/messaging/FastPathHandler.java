@@ -21,6 +21,7 @@ import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.Owner;
 import java.util.ArrayDeque;
 import java.util.function.Supplier;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,8 @@ public final class FastPathHandler extends ChannelDuplexHandler {
      * rest of one read buffer.
      */
     private final ArrayDeque<Object> held = new ArrayDeque<>();
+
+    private final UnsafeBuffer body = new UnsafeBuffer(0, 0);
 
     private @Nullable IdleStateHandler idle;
     private @Nullable Caller client;
@@ -159,7 +162,7 @@ public final class FastPathHandler extends ChannelDuplexHandler {
         if (content instanceof LastHttpContent) {
             reading = null;
             isSending = true;
-            send.send();
+            send.send(body);
         }
     }
 

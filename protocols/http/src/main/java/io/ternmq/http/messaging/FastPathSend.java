@@ -10,14 +10,20 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.Problem;
 import io.ternmq.node.messaging.DirectSender;
+import io.ternmq.node.messaging.Outgoing;
 import io.ternmq.node.messaging.Sent;
+import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.remoting.FrameBody;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceCallback;
+import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.send.SingleMessage;
+import io.ternmq.protocol.send.StoreOptions;
 import io.ternmq.protocol.send.StoredMessages;
 import java.nio.charset.StandardCharsets;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -68,12 +74,22 @@ final class FastPathSend implements ProduceCallback {
         part.release();
     }
 
-    void send() {
+    /** @param body a view that this method may point at the body */
+    void send(UnsafeBuffer body) {
         ByteBuf whole = content == null ? Unpooled.EMPTY_BUFFER : content;
         try {
-            FastPathProduceRequest request = new FastPathProduceRequest(target, whole, sends.timeMs());
-            if (target.hasKey() || !sender.trySend(request, this)) {
-                sender.forward(target.topic(), request.copy(), new Forwarded());
+            long nowMs = sends.timeMs();
+            DirectBuffer properties = target.properties();
+            FrameBody.wrap(body, whole);
+            var message = new SingleMessage(body, properties, 0, 0, nowMs);
+            if (target.hasKey()
+                    || !sender.trySend(new ProduceRequest(message, target.queue(), StoreOptions.STANDARD), this)) {
+                var copy = new Outgoing(
+                        ByteBufUtil.getBytes(whole),
+                        MessageProperties.parse(properties, 0, properties.capacity()),
+                        0,
+                        nowMs);
+                sender.forward(target.topic(), copy, new Forwarded());
             }
         } finally {
             release();

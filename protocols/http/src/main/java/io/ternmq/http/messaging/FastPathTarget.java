@@ -2,8 +2,10 @@ package io.ternmq.http.messaging;
 
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.http.call.HttpCall;
+import io.ternmq.node.messaging.Profile;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.send.SendTarget;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.DirectBuffer;
@@ -14,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * The parsed URI of a send that needs no URL decoding.
  *
  * @param name the topic as the URI has it
- * @param topic its stored name
+ * @param queue has the stored name of the topic
  * @param properties the message properties in record format; must not be modified
  */
-record FastPathTarget(String uri, String name, String topic, DirectBuffer properties, boolean hasKey) {
+record FastPathTarget(String uri, String name, SendTarget queue, DirectBuffer properties, boolean hasKey) {
     private static final String BEFORE_TOPIC = HttpCall.BASE + "/topics/";
     private static final String AFTER_TOPIC = "/messages";
     private static final Map<String, String> PROPERTIES = Map.of("key", PropertyNames.KEYS, "tag", PropertyNames.TAGS);
@@ -40,9 +42,13 @@ record FastPathTarget(String uri, String name, String topic, DirectBuffer proper
                 : new FastPathTarget(
                         uri,
                         name,
-                        NameEscaping.escape(name),
+                        new SendTarget.AnyQueue(NameEscaping.escape(name), Profile.NEW_TOPIC, 0),
                         new UnsafeBuffer(MessageProperties.format(properties)),
                         properties.containsKey(PropertyNames.KEYS));
+    }
+
+    String topic() {
+        return queue.topic();
     }
 
     private static @Nullable Map<String, String> properties(String query) {

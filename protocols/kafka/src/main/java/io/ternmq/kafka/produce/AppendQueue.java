@@ -183,7 +183,7 @@ final class AppendQueue {
     private long send(Queued queued, ProducedBatch batch) {
         long bytes = BatchAppender.heapBytes(batch);
         Chain chain = chains.computeIfAbsent(queued.partition, absent -> new Chain());
-        batch.setLink(new BatchLink(nextLinkId, chain.lastId, queued.batch.isRetry()));
+        var link = new BatchLink(nextLinkId, chain.lastId, queued.batch.isRetry());
         chain.lastId = nextLinkId++;
         chain.count++;
         inFlightBytes += bytes;
@@ -199,6 +199,7 @@ final class AppendQueue {
                 client,
                 queued.batch,
                 batch,
+                link,
                 Callback.of(
                         appended -> completion.accept(() -> onStored(queued, appended)),
                         failure -> completion.accept(() -> onFailed(queued, failure))));

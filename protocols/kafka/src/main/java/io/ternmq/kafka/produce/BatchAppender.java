@@ -15,6 +15,8 @@ import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.Appended;
+import io.ternmq.protocol.send.BatchLink;
+import io.ternmq.protocol.send.SendTarget;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Validates batches and passes them to their shards, within the memory budget. Thread-safe. */
@@ -41,7 +43,6 @@ final class BatchAppender {
     ProducedBatch decode(ArrivedBatch pending) {
         return new ProducedBatch(
                 pending.topic().name(),
-                pending.topic().queue(pending.partition()),
                 pending.records(),
                 BatchValidator.ofThread(),
                 messaging.node().timeMs(),
@@ -53,7 +54,12 @@ final class BatchAppender {
     }
 
     /** Makes one attempt. */
-    void append(KafkaConnection client, ArrivedBatch pending, ProducedBatch batch, Callback<Appended> callback) {
+    void append(
+            KafkaConnection client,
+            ArrivedBatch pending,
+            ProducedBatch batch,
+            BatchLink link,
+            Callback<Appended> callback) {
         long bytes = heapBytes(batch);
         Owner owner = Owner.of(client.address());
         if (bytes > batchHeapBytesMax) {
@@ -63,7 +69,7 @@ final class BatchAppender {
         } else if (!messaging.topics().isStored(pending.topic(), pending.partition())) {
             callback.onRejected(
                     isDeleted(pending.topic())
-                            ? RejectedException.unknownTopic(batch.topic())
+                            ? RejectedException.unknownTopic(pending.topic().name())
                             : new RejectedException(ErrorCode.BUSY, "the partition is still being created"));
         } else if (!tryCharge(owner, bytes)) {
             callback.onRejected(RejectedException.overBudget(memory, MemoryUse.REQUESTS, client.owner()));
@@ -71,6 +77,8 @@ final class BatchAppender {
             messaging.append(
                     client,
                     pending.topic().shard(pending.partition()),
+                    new SendTarget.Append(
+                            pending.topic().name(), pending.topic().queue(pending.partition()), link),
                     batch,
                     Callback.of(
                             appended -> {

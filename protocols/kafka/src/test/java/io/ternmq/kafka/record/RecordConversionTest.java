@@ -150,7 +150,7 @@ class RecordConversionTest {
     }
 
     private static boolean isStorableWhole(ByteBuffer batch) {
-        return new ProducedBatch("orders", 0, batch, VALIDATOR, 0).isStorableWhole(Integer.MAX_VALUE);
+        return new ProducedBatch("orders", batch, VALIDATOR, 0).isStorableWhole(Integer.MAX_VALUE);
     }
 
     private static ByteBuffer compress(String codec, ByteBuffer records) {
@@ -225,7 +225,7 @@ class RecordConversionTest {
     }
 
     private static ByteBuffer convert(ByteBuffer batch) {
-        var produced = new ProducedBatch("orders", 0, batch, VALIDATOR, 1_700_000_000_000L);
+        var produced = new ProducedBatch("orders", batch, VALIDATOR, 1_700_000_000_000L);
         var encoder = new MessageRecordEncoder();
         var writer = new RecordBatchWriter();
         var batches = new ExpandableArrayBuffer();

@@ -41,7 +41,7 @@ public final class RemotingJobHandler implements RemotingHandler {
             throw new RejectedException(ErrorCode.BAD_MESSAGE, "messages: 0 (expected: one)");
         }
         Outgoing message = Outgoing.of(new MessageFields()
-                .sysFlag(request.getInt("sysFlag") & RemotingProduceRequest.SYS_FLAGS_KEPT)
+                .sysFlag(request.getInt("sysFlag") & RemotingMessageSource.SYS_FLAGS_KEPT)
                 .bornTimestamp(request.getLong("bornTimestamp"))
                 .body(body, batch.bodyIndex(), batch.bodyLength())
                 .properties(body, batch.propertiesIndex(), batch.propertiesLength()));

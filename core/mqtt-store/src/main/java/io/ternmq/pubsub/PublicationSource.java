@@ -1,11 +1,15 @@
 package io.ternmq.pubsub;
 
-import io.ternmq.broker.send.AtomicProduceRequest;
+import io.ternmq.broker.send.ServerOrigin;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.UniqueKeys;
 import io.ternmq.protocol.send.AutoCreation;
+import io.ternmq.protocol.send.MessageSource;
+import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.send.SendTarget;
+import io.ternmq.protocol.send.StoreOptions;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Topic;
@@ -16,24 +20,22 @@ import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A send request to one shard, for one publication or for several that differ only in their payloads. All messages with
- * the same key, or without one the same MQTT topic name, go to the same queue, which keeps them in order.
- */
-final class PublicationRequest implements AtomicProduceRequest {
+/** The messages of one publication, or of several that differ only in their payloads. */
+final class PublicationSource implements MessageSource {
     /**
      * The queue count of an auto-created topic. Enough for consumers of other protocols to share the load, yet cheap
      * if every device has its own topic.
      */
     static final int QUEUES_OF_NEW_TOPIC = 4;
 
+    private static final AutoCreation NEW_TOPIC = AutoCreation.of(QUEUES_OF_NEW_TOPIC);
+    private static final StoreOptions ALONE = StoreOptions.of(new ServerOrigin(AppendRule.NONE, true));
     private static final String KEY_PLACEHOLDER = "0".repeat(UniqueKeys.LENGTH);
     private static final ThreadLocal<UniqueKeys> UNIQUE_KEYS = ThreadLocal.withInitial(UniqueKeys::new);
 
     private final Catalog catalog;
     private final Publication publication;
     private final List<byte[]> payloads;
-    private final AppendRule alongside;
     private final UnsafeBuffer body = new UnsafeBuffer(0, 0);
 
     /** The encoded properties, which end with the unique key and one separator. */
@@ -41,42 +43,20 @@ final class PublicationRequest implements AtomicProduceRequest {
 
     private int nextIndex;
 
-    PublicationRequest(Catalog catalog, Publication publication, List<byte[]> payloads, AppendRule alongside) {
+    private PublicationSource(Catalog catalog, Publication publication, List<byte[]> payloads) {
         this.catalog = catalog;
         this.publication = publication;
         this.payloads = payloads;
-        this.alongside = alongside;
     }
 
-    @Override
-    public AppendRule alongside() {
-        return alongside;
-    }
-
-    @Override
-    public boolean hasTrustedOrigin() {
-        return true;
-    }
-
-    @Override
-    public String topic() {
-        return publication.topic();
-    }
-
-    /**
-     * Chooses the queue by the key, or else by the MQTT topic name. While the topic does not exist, any queue will do, because this method
-     * is called again after the topic has been created.
-     */
-    @Override
-    public int queueId() {
-        Topic topic = catalog.topic(topic());
-        if (topic == null || topic.writeQueues() == 0) {
-            return ANY_QUEUE;
-        }
-        String key = topic.isCompacted() ? null : Partitioner.key(publication.properties()::get);
-        return key == null
-                ? Math.floorMod(publication.name().hashCode(), topic.writeQueues())
-                : Partitioner.queue(topic, key);
+    /** All messages with the same key, or without one the same MQTT topic name, go to one queue, in order. */
+    static ProduceRequest request(
+            Catalog catalog, Publication publication, List<byte[]> payloads, AppendRule alongside) {
+        String key = Partitioner.key(publication.properties()::get);
+        return new ProduceRequest(
+                new PublicationSource(catalog, publication, payloads),
+                new SendTarget.QueueOfName(publication.topic(), NEW_TOPIC, publication.name(), key),
+                alongside == AppendRule.NONE ? ALONE : StoreOptions.of(new ServerOrigin(alongside, true)));
     }
 
     @Override
@@ -107,7 +87,7 @@ final class PublicationRequest implements AtomicProduceRequest {
     private byte[] encodedProperties() {
         if (encoded == null) {
             Map<String, String> properties = publication.properties();
-            Topic topic = catalog.topic(topic());
+            Topic topic = catalog.topic(publication.topic());
             // Use the MQTT topic name as the key, so that compaction keeps the latest message of each name.
             if (topic != null && topic.isCompacted()) {
                 properties = new LinkedHashMap<>(properties);
@@ -119,7 +99,7 @@ final class PublicationRequest implements AtomicProduceRequest {
     }
 
     @Override
-    public AutoCreation autoCreation() {
-        return AutoCreation.of(QUEUES_OF_NEW_TOPIC);
+    public MessageSource retain() {
+        return new PublicationSource(catalog, publication, payloads);
     }
 }

@@ -8,41 +8,26 @@ import apache.rocketmq.v2.SystemProperties;
 import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.convert.PropertyConverter;
 import io.ternmq.grpc.convert.Times;
-import io.ternmq.node.messaging.Profile;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.SysFlag;
-import io.ternmq.protocol.send.ProduceRequest;
+import io.ternmq.protocol.send.MessageSource;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * Adapts the messages of a gRPC send request to the broker's {@link ProduceRequest}. Each message is validated as it is read.
- */
-final class GrpcProduceRequest implements ProduceRequest {
-    private final String topic;
+/** The messages of a gRPC send request. Each message is validated as it is read. */
+final class GrpcMessageSource implements MessageSource {
     private final List<Message> messages;
     private final long contentBytes;
     private final long nowMs;
     private int next;
 
     /** @param nowMs the shard's time */
-    GrpcProduceRequest(String topic, List<Message> messages, long contentBytes, long nowMs) {
-        this.topic = topic;
+    GrpcMessageSource(List<Message> messages, long contentBytes, long nowMs) {
         this.messages = messages;
         this.contentBytes = contentBytes;
         this.nowMs = nowMs;
-    }
-
-    @Override
-    public String topic() {
-        return topic;
-    }
-
-    @Override
-    public int queueId() {
-        return ANY_QUEUE;
     }
 
     @Override
@@ -55,28 +40,9 @@ final class GrpcProduceRequest implements ProduceRequest {
         return contentBytes;
     }
 
-    /**
-     * Returns the topic name. gRPC clients have no producer groups, so any producer of the topic may get transaction
-     * checks.
-     */
     @Override
-    public String producerGroup() {
-        return topic;
-    }
-
-    @Override
-    public boolean enforcesMessageType() {
-        return Profile.GRPC.enforcesMessageType();
-    }
-
-    @Override
-    public boolean retriesUnmarked() {
-        return true;
-    }
-
-    @Override
-    public ProduceRequest retain() {
-        return new GrpcProduceRequest(topic, messages, contentBytes, nowMs);
+    public MessageSource retain() {
+        return new GrpcMessageSource(messages, contentBytes, nowMs);
     }
 
     @Override
