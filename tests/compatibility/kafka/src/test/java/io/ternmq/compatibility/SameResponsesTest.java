@@ -33,7 +33,7 @@ class SameResponsesTest {
     private static final long EARLIEST_TIMESTAMP = -2;
     private static final long MAX_TIMESTAMP = -3;
     private static final String BARRIER = "barrier";
-    private static final Path PAGE = Path.of("..", "..", "..", "docs", "internals", "testing-kafka.md");
+    private static final Path PAGE = Path.of("..", "..", "..", "docs", "internals", "testing.md");
 
     /** Kafka's broker applies these changes shortly after its controller has confirmed them. */
     private static final Set<ApiKeys> ASYNCHRONOUS = Set.of(

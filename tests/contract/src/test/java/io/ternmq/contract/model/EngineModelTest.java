@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@link Program}s. {@code docs/internals/model-test.md} lists the properties that select them. */
+/** Runs {@link Program}s. {@code docs/internals/testing.md} lists the properties that select them. */
 @Tag("slow")
 class EngineModelTest {
 
