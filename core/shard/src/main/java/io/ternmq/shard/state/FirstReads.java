@@ -9,6 +9,9 @@ import java.util.function.IntPredicate;
  * Tells whether a group's first commit in a queue follows a read of its first message, or only marks a start behind it.
  * The commit cannot tell, and a Kafka fetch names no group. But a consumer asks for its group's offset before it reads,
  * so only the reads after such a request count. If the group never asks, any read does. Thread-safe.
+ *
+ * <p>The evidence is in memory, so a change of leader before the commit makes it a late start, which keeps the
+ * messages.
  */
 public final class FirstReads {
     /** After so long, a consumer that reads elsewhere in the queue is not the one that reads its first message. */

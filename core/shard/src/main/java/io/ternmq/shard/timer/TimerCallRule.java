@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A first attempt takes no memory: its timer is only indexed by its request. A retry takes three steps. It
  * {@linkplain #fence shuts out} the first attempt, {@linkplain #findStored looks} for a timer in the key index, and is
  * stored if there is none. One instance per command.
+ *
+ * <p>Remembering each first attempt would limit the rate of delayed sends by the heap. The sender names the calls that
+ * it has given up in its next call, because no clock can order the calls of different machines.
  */
 public final class TimerCallRule implements DuplicateDetectingRule {
     /** The outcome of a call whose retry has begun, and has stored nothing so far. */

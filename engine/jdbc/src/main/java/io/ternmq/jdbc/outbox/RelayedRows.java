@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Deletes the rows whose messages the target has, while the relay may already send the next page. Pages are deleted one
  * at a time, so that a crash repeats a key's last messages and not earlier ones alone. For the relay's thread.
+ *
+ * <p>The next read leaves out these rows by their keys and not by a cursor, because a row that commits late may lie
+ * between them. A deletion holds no lock between its statements, because a relay whose host has died would keep it.
  */
 final class RelayedRows {
 

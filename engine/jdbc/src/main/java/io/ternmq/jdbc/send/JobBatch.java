@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides the job requests of one transaction in their order, on copies of the rows that {@link JobRows} has locked.
  * A job that a later request of the batch removes is never written. Not thread-safe.
+ *
+ * <p>PostgreSQL inserts a new key only with its final values, so a duplicate key means that another transaction came
+ * first. After any conflict the batch is halved, until the key that is held waits alone.
  */
 final class JobBatch {
     private final long nowMs;

@@ -14,6 +14,9 @@ import java.util.TreeMap;
  * <p>It is sent in one request, so the client cannot decide anything between its statements. Each statement therefore
  * does nothing unless the one before it got all its locks. Rows are reached by a join on their keys, because a scan
  * would wait at the uncommitted rows of the application.
+ *
+ * <p>The procedure deletes the messages one by one, and an application may lack the right to replace it. It still runs
+ * behind a proxy that splits reads, and with MariaDB's driver on MySQL.
  */
 final class MySqlMove {
 

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A response after its length, as the pieces that a socket writes. Each is built on demand, so that the first is sent
  * at once. Parts on the heap are copied, and the others only in a small response. Not thread-safe.
+ *
+ * <p>A piece has at most 60 KiB. During a larger write, the consumer waits with an empty buffer, probably because Linux
+ * defers its TCP acknowledgements meanwhile. TLS also encrypts a whole piece before it sends any of it.
  */
 final class ResponseFrame implements AutoCloseable {
     /**

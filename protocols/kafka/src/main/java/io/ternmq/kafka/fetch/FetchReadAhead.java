@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * Reads and encodes a lagging consumer's next fetch while it processes the last response, because Java's consumer has
  * no fetch in flight during that time. It does so only while the consumer's fetches are predictable and memory is
  * plentiful. Confined to the connection's event loop.
+ *
+ * <p>When the fetch arrives, the rights, the topic and its offset range are checked again. Records that the consumer
+ * does not ask for after all still count towards rate limits and statistics.
  */
 final class FetchReadAhead {
     /** A client's share has this much while half of the memory for responses is free. */
