@@ -12,6 +12,7 @@ import io.ternmq.Message;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQException;
 import io.ternmq.fixtures.SearchPath;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,14 +35,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The data directory of a release opens whole, and REST, the command line and the metrics report on it what the release
- * reported. They may report more. The script {@code write-released} makes the fixtures.
+ * reported, also once it is finalized and opened again. They may report more. The script {@code write-released} makes the fixtures.
  */
 class ReleasedDataTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String OLDEST = "83decbb4";
 
     /** The soak opens their data. CI opens that of the oldest release, and of every release that is not listed. */
-    private static final List<String> INTERMEDIATE = List.of("d2330f2a", "172e93246", "46f16c1f5", "736af1fd0");
+    private static final List<String> INTERMEDIATE =
+            List.of("d2330f2a", "172e93246", "46f16c1f5", "736af1fd0", "084f3c196");
 
     /** Fields whose value depends on when the test runs. They only have to be present. */
     private static final Set<String> TIME_DEPENDENT =
@@ -92,6 +94,14 @@ class ReleasedDataTest {
         boolean hasMosquitto = ReleasedServer.isMosquittoInstalled();
         try (ReleasedServer server = new ReleasedServer(fixture, directory, launcher)) {
             server.logIn();
+            responsesAreAsRecorded(server, fixture, recorded);
+            server.runTern("upgrade finalize");
+            responsesAreAsRecorded(server, fixture, recorded);
+            server.killAndRestart();
+            assertThat(JSON.readTree(server.request("GET", "cluster/upgrade", ""))
+                            .path("level")
+                            .asInt())
+                    .isEqualTo(FeatureLevel.NEWEST.number());
             responsesAreAsRecorded(server, fixture, recorded);
             groupsResumeAtTheirOffsets(server);
             orderingKeysKeepTheirPartition(server);

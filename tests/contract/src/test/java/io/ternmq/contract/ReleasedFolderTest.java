@@ -69,6 +69,13 @@ class ReleasedFolderTest {
     @BeforeEach
     void open() throws IOException {
         ReleasedServer.unzip(ReleasedServer.FIXTURES.resolve("data-folder.zip"), folder);
+        start();
+        assertThat(mq.admin().finalizeUpgrade()).isTrue();
+        close();
+        start();
+    }
+
+    private void start() throws IOException {
         server = TernServer.start(new SettingsReader()
                 .value(ServerSetting.DATA_DIR, folder.toString(), "test")
                 .value(ServerSetting.NAME_SERVER_PORT, "0", "test")

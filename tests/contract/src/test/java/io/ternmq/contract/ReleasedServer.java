@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.fixtures.SearchPath;
 import io.ternmq.server.cli.InProcessTern;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.CookieManager;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -16,10 +17,10 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.LocalDateTime;
-import java.time.format.DateTimeFormatter;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -41,27 +42,38 @@ final class ReleasedServer implements AutoCloseable {
             .cookieHandler(new CookieManager())
             .build();
     private final Path directory;
-    private final Process process;
+    private final ProcessBuilder server;
+    private Process process;
 
     /** @param launcher the words before the server's command, such as those of {@link #onTheDayAfter} */
     ReleasedServer(String fixture, Path directory, List<String> launcher) throws IOException {
         this.directory = directory;
         Path data = directory.resolve("data");
         unzip(FIXTURES.resolve(fixture + ".zip"), data);
-        ProcessBuilder server = tern("server --port " + PORT + " --set mqtt.port=" + (PORT - 4)
+        server = tern("server --port " + PORT + " --set mqtt.port=" + (PORT - 4)
                 + " --set log.segment-size=1MiB --set log.retention-time=3650d --set transaction.check-interval=1d"
                 + (fixture.endsWith("cluster") ? " --set cluster.shards=3 --cluster " + ADDRESS : ""));
         server.command().addAll(List.of("--data", data.toString()));
         server.command().addAll(0, launcher);
         process = server.redirectErrorStream(true)
-                .redirectOutput(directory.resolve("log").toFile())
+                .redirectOutput(Redirect.appendTo(directory.resolve("log").toFile()))
                 .start();
+    }
+
+    void killAndRestart() throws IOException {
+        close();
+        process = server.start();
+        logIn();
     }
 
     /** Returns a launcher that sets the server's clock, because a fixture's MQTT session expires after a week. */
     static List<String> onTheDayAfter(String fixture) throws IOException {
         try (ZipFile zip = new ZipFile(FIXTURES.resolve(fixture + ".zip").toFile())) {
-            LocalDateTime start = zip.entries().nextElement().getTimeLocal().plusDays(1);
+            Instant start = zip.entries()
+                    .nextElement()
+                    .getLastModifiedTime()
+                    .toInstant()
+                    .plus(Duration.ofDays(1));
             return List.of(
                     "env",
                     "FAKETIME_DONT_FAKE_MONOTONIC=1",
@@ -69,7 +81,10 @@ final class ReleasedServer implements AutoCloseable {
                     "faketime",
                     "-m",
                     "-f",
-                    "@" + DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(start).replace('T', ' '));
+                    String.format(
+                            Locale.ROOT,
+                            "%+d",
+                            Duration.between(Instant.now(), start).toSeconds()));
         }
     }
 
