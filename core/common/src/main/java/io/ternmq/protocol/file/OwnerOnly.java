@@ -19,18 +19,20 @@ import java.util.stream.Stream;
 public final class OwnerOnly {
     private OwnerOnly() {}
 
-    /** Creates the directory and its missing parents with mode 0700, and returns it. */
+    /** Creates the directory and its missing parents with mode 0700, and returns it once their names are durable. */
     public static Path createDirectories(Path directory) throws IOException {
-        List<Path> needAccessList = WindowsFiles.IS_WINDOWS
-                ? Stream.iterate(
-                                directory.toAbsolutePath(),
-                                path -> path != null && Files.notExists(path),
-                                Path::getParent)
-                        .toList()
-                : List.of();
+        List<Path> missing = Stream.iterate(
+                        directory.toAbsolutePath(), path -> path != null && Files.notExists(path), Path::getParent)
+                .toList();
         Path created = Files.createDirectories(directory, mode(directory, "rwx------"));
-        for (Path path : needAccessList) {
-            WindowsFiles.restrictToOwner(path);
+        for (Path path : missing) {
+            if (WindowsFiles.IS_WINDOWS) {
+                WindowsFiles.restrictToOwner(path);
+            }
+            Path parent = path.getParent();
+            if (parent != null && Files.isReadable(parent)) { // an fsync needs the right to read
+                AtomicFile.fsyncDirectory(parent);
+            }
         }
         return created;
     }

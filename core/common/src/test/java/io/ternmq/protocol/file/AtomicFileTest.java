@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AtomicFileTest {
     @TempDir
@@ -24,6 +26,40 @@ class AtomicFileTest {
 
         assertThat(file).hasContent("first");
         assertThat(directory.toFile().list()).containsExactly("key");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPowerCutLeavesACreatedFileWholeOrAbsent(boolean hasLinks) throws IOException {
+        var disk = new PowerCutDisk(directory, hasLinks);
+        Path file = disk.path("key");
+        disk.afterEachStep(() -> assertThat(disk.afterPowerCut(file)).isSubsetOf(PowerCutDisk.ABSENT, "secret"));
+
+        AtomicFile.create(file, "secret");
+
+        assertThat(disk.afterPowerCut(file)).containsExactly("secret");
+    }
+
+    @Test
+    void aPowerCutLeavesAReplacedFileOldOrNew() throws IOException {
+        var disk = new PowerCutDisk(directory, true);
+        Path file = disk.path("node");
+        AtomicFile.replace(file, "old");
+        disk.afterEachStep(() -> assertThat(disk.afterPowerCut(file)).isSubsetOf("old", "new"));
+
+        AtomicFile.replace(file, "new");
+
+        assertThat(disk.afterPowerCut(file)).containsExactly("new");
+    }
+
+    @Test
+    void aFileInNewDirectoriesSurvivesAPowerCut() throws IOException {
+        var disk = new PowerCutDisk(directory, true);
+        Path file = OwnerOnly.createDirectories(disk.path("data/cluster")).resolve("node");
+
+        AtomicFile.replace(file, "new");
+
+        assertThat(disk.afterPowerCut(file)).containsExactly("new");
     }
 
     @Test

@@ -53,8 +53,7 @@ public final class DiskDirectory implements LogDirectory {
     public LogDirectory child(String name) throws IOException {
         Path child = path.resolve(name);
         if (!calls.get(() -> Files.isDirectory(child))) {
-            OwnerOnly.createDirectories(child);
-            fsync();
+            calls.run(() -> OwnerOnly.createDirectories(child));
         }
         return new DiskDirectory(child, calls);
     }
