@@ -244,15 +244,19 @@ public final class ProduceService {
     /** Only the shard can tell a retry, a duplicate or a skipped job, which must get its result even at the quota. */
     private boolean mayStoreNothing(ProduceRequest request) {
         Topic topic = shard.catalog().topic(request.topic());
+        if (topic == null || isFromServer(request)) {
+            return false;
+        }
         SendOptions call = request.options().call();
-        return topic != null
-                && !isFromServer(request)
-                && (isDeduplicated(request, topic)
-                        || call.job() != null
-                        || !call.requestId().isEmpty()
-                        || (request.messages() instanceof ProducedBatch batch && isAppend(request)
-                                ? batch.sequence() != null
-                                : shard.retriedSends() != null));
+        if (isDeduplicated(request, topic)
+                || call.job() != null
+                || !call.requestId().isEmpty()) {
+            return true;
+        }
+        if (isAppend(request) && request.messages() instanceof ProducedBatch batch) {
+            return batch.sequence() != null;
+        }
+        return shard.retriedSends() != null;
     }
 
     private static boolean isAppend(ProduceRequest request) {
