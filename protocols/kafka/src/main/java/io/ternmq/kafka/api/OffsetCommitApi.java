@@ -21,14 +21,33 @@ public interface OffsetCommitApi {
             @Since(2) @Until(4) @Absent(-1) long retentionTimeMs,
             List<TopicCommit> topics) {}
 
-    record TopicCommit(String name, List<PartitionCommit> partitions) {}
+    /** A topic's offsets, here and in {@link TxnOffsetCommitApi}, whose fields have other versions. */
+    interface TopicOffsets {
+        String name();
+
+        List<? extends PartitionOffset> partitions();
+    }
+
+    interface PartitionOffset {
+        int partitionIndex();
+
+        long committedOffset();
+
+        int committedLeaderEpoch();
+
+        @Nullable
+        String committedMetadata();
+    }
+
+    record TopicCommit(String name, List<PartitionCommit> partitions) implements TopicOffsets {}
 
     record PartitionCommit(
             int partitionIndex,
             long committedOffset,
             @Since(6) @Absent(-1) int committedLeaderEpoch,
             @Until(1) @Absent(-1) long commitTimestamp,
-            @NullSince(0) @Nullable String committedMetadata) {}
+            @NullSince(0) @Nullable String committedMetadata)
+            implements PartitionOffset {}
 
     record Response(@Since(3) int throttleTimeMs, List<TopicResult> topics) {}
 

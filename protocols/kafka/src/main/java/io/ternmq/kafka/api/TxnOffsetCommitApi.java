@@ -21,13 +21,14 @@ public interface TxnOffsetCommitApi {
             @Since(3) @NullSince(3) @Nullable String groupInstanceId,
             List<TopicCommit> topics) {}
 
-    record TopicCommit(String name, List<PartitionCommit> partitions) {}
+    record TopicCommit(String name, List<PartitionCommit> partitions) implements OffsetCommitApi.TopicOffsets {}
 
     record PartitionCommit(
             int partitionIndex,
             long committedOffset,
             @Since(2) @Absent(-1) int committedLeaderEpoch,
-            @NullSince(0) @Nullable String committedMetadata) {}
+            @NullSince(0) @Nullable String committedMetadata)
+            implements OffsetCommitApi.PartitionOffset {}
 
     record Response(int throttleTimeMs, List<OffsetCommitApi.TopicResult> topics) {}
 }

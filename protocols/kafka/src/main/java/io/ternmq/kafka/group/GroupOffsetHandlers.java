@@ -44,17 +44,7 @@ final class GroupOffsetHandlers {
     }
 
     void commit(OffsetCommitApi.Request request, KafkaExchange<OffsetCommitApi.Response> exchange) {
-        List<GroupOffset> offsets = new ArrayList<>();
-        for (OffsetCommitApi.TopicCommit topic : request.topics()) {
-            String name = NameEscaping.escape(topic.name());
-            topic.partitions()
-                    .forEach(each -> offsets.add(new GroupOffset(
-                            name,
-                            each.partitionIndex(),
-                            each.committedOffset(),
-                            each.committedLeaderEpoch(),
-                            Objects.requireNonNullElse(each.committedMetadata(), ""))));
-        }
+        List<GroupOffset> offsets = OffsetCommits.offsets(request.topics());
         groups.commit(
                 exchange.connection(),
                 NameEscaping.escapeGroup(request.groupId()),
@@ -66,14 +56,7 @@ final class GroupOffsetHandlers {
                                     reply.value(), Collections.nCopies(offsets.size(), reply.error()))
                             .iterator();
                     return new OffsetCommitApi.Response(
-                            0,
-                            request.topics().stream()
-                                    .map(topic -> result(
-                                            topic.name(),
-                                            topic.partitions().stream()
-                                                    .map(OffsetCommitApi.PartitionCommit::partitionIndex),
-                                            errors))
-                                    .toList());
+                            0, OffsetCommits.results(request.topics(), () -> GroupReplies.error(errors.next())));
                 }));
     }
 

@@ -2,7 +2,6 @@ package io.ternmq.kafka.transaction;
 
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.coordinator.GroupError;
-import io.ternmq.coordinator.GroupOffset;
 import io.ternmq.coordinator.GroupRequest.MemberRef;
 import io.ternmq.coordinator.transaction.CoordinatedTransactions;
 import io.ternmq.coordinator.transaction.TransactionRequest;
@@ -10,13 +9,13 @@ import io.ternmq.kafka.api.AddOffsetsToTxnApi;
 import io.ternmq.kafka.api.AddPartitionsToTxnApi;
 import io.ternmq.kafka.api.EndTxnApi;
 import io.ternmq.kafka.api.InitProducerIdApi;
-import io.ternmq.kafka.api.OffsetCommitApi;
 import io.ternmq.kafka.api.TxnOffsetCommitApi;
 import io.ternmq.kafka.codec.Api;
 import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.kafka.connection.KafkaExchange;
 import io.ternmq.kafka.group.GroupReplies;
+import io.ternmq.kafka.group.OffsetCommits;
 import io.ternmq.kafka.metadata.KafkaTopics;
 import io.ternmq.node.messaging.TopicPartitions;
 import io.ternmq.protocol.access.Principal;
@@ -158,17 +157,6 @@ final class TransactionHandlers {
     }
 
     void commitOffsets(TxnOffsetCommitApi.Request request, KafkaExchange<TxnOffsetCommitApi.Response> exchange) {
-        List<GroupOffset> offsets = new ArrayList<>();
-        for (TxnOffsetCommitApi.TopicCommit topic : request.topics()) {
-            String name = NameEscaping.escape(topic.name());
-            topic.partitions()
-                    .forEach(each -> offsets.add(new GroupOffset(
-                            name,
-                            each.partitionIndex(),
-                            each.committedOffset(),
-                            each.committedLeaderEpoch(),
-                            Objects.requireNonNullElse(each.committedMetadata(), ""))));
-        }
         var add = new TransactionRequest.AddOffsets(
                 request.transactionalId(),
                 new ProducerEpoch(request.producerId(), request.producerEpoch()),
@@ -176,7 +164,7 @@ final class TransactionHandlers {
                 NameEscaping.escapeGroup(request.groupId()),
                 new MemberRef(request.memberId(), request.groupInstanceId()),
                 request.generationIdOrMemberEpoch(),
-                offsets);
+                OffsetCommits.offsets(request.topics()));
         call(exchange, Api.NEVER, add, List.of(), (error, outcomes) -> {
             Iterator<GroupError> each = outcomes.iterator();
             return committed(request, () -> switch (error) {
@@ -192,16 +180,7 @@ final class TransactionHandlers {
 
     private static TxnOffsetCommitApi.Response committed(
             TxnOffsetCommitApi.Request request, Supplier<KafkaError> errors) {
-        return new TxnOffsetCommitApi.Response(
-                0,
-                request.topics().stream()
-                        .map(topic -> new OffsetCommitApi.TopicResult(
-                                topic.name(),
-                                topic.partitions().stream()
-                                        .map(each -> new OffsetCommitApi.PartitionResult(
-                                                each.partitionIndex(), errors.get()))
-                                        .toList()))
-                        .toList());
+        return new TxnOffsetCommitApi.Response(0, OffsetCommits.results(request.topics(), errors));
     }
 
     void end(EndTxnApi.Request request, KafkaExchange<EndTxnApi.Response> exchange) {
