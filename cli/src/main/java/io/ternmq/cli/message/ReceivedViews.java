@@ -65,23 +65,12 @@ final class ReceivedViews {
             topic = Names.isRetryTopic(origin.topic()) ? topic : origin.topic();
         }
         String offsetId = origin == null ? "" : origin.offsetId();
-        return new MessageView(
+        return message.view(
                 properties.getOrDefault(PropertyNames.UNIQUE_KEY, offsetId),
                 offsetId,
                 NameEscaping.unescape(topic),
                 origin == null ? partition.id() : origin.queueId(),
-                message.offset(),
-                properties.get(PropertyNames.KEYS),
-                properties.get(PropertyNames.TAGS),
-                message.sentAt(),
-                message.storedAt(),
-                "",
-                message.attempt() - 1,
-                properties,
-                message.body().length,
-                message.body(),
-                false,
-                null,
-                number);
+                number,
+                properties);
     }
 }

@@ -3,6 +3,7 @@ package io.ternmq.engine;
 import io.ternmq.MessageHeader;
 import io.ternmq.Partition;
 import io.ternmq.admin.MessageKeys;
+import io.ternmq.admin.MessageView;
 import io.ternmq.admin.TraceParent;
 import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.message.OrderingKey;
@@ -204,6 +205,32 @@ public final class StoredMessage {
 
     public Map<String, String> properties() {
         return details().properties();
+    }
+
+    /**
+     * Returns the form that the command line and REST show. The parameters are the fields of {@link MessageView} that
+     * depend on the engine.
+     */
+    public MessageView view(
+            String id, String offsetId, String topic, int queueId, int partitionNumber, Map<String, String> shown) {
+        return new MessageView(
+                id,
+                offsetId,
+                topic,
+                queueId,
+                offset,
+                shown.get(PropertyNames.KEYS),
+                shown.get(PropertyNames.TAGS),
+                sentAt,
+                storedAt,
+                "",
+                attempt - 1,
+                shown,
+                body.length,
+                body,
+                false,
+                null,
+                partitionNumber);
     }
 
     /** Returns the group's delivery attempt, starting at 1. */

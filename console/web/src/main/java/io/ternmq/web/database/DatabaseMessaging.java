@@ -22,7 +22,6 @@ import io.ternmq.node.messaging.Sent;
 import io.ternmq.protocol.access.Authenticator;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.member.TopicSubscription;
-import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.receive.LeaseStatus;
 import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.request.Callback;
@@ -34,7 +33,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -207,25 +205,10 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
     }
 
     private static MessageView view(StoredMessage message) {
-        Map<String, String> properties = message.reserved();
         Partition partition = message.partition();
-        return new MessageView(
-                message.id(),
-                partition + "/" + message.offset(),
-                partition.topic(),
-                partition.id(),
-                message.offset(),
-                properties.get(PropertyNames.KEYS),
-                properties.get(PropertyNames.TAGS),
-                message.sentAt(),
-                message.storedAt(),
-                "",
-                message.attempt() - 1,
-                properties,
-                message.body().length,
-                message.body(),
-                false,
-                null);
+        String offsetId = partition + "/" + message.offset();
+        return message.view(
+                message.id(), offsetId, partition.topic(), partition.id(), partition.id(), message.reserved());
     }
 
     @Override
