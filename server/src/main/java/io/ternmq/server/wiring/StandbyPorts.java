@@ -27,9 +27,13 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.ternmq.admin.HealthProblem;
+import io.ternmq.admin.MetricsSnapshot;
+import io.ternmq.admin.MetricsSnapshot.Family;
+import io.ternmq.admin.MetricsSnapshot.Sample;
 import io.ternmq.backup.standby.StandbyStatus;
 import io.ternmq.cli.terminal.Fields;
 import io.ternmq.client.json.JsonText;
+import io.ternmq.http.metrics.MetricsText;
 import io.ternmq.kafka.KafkaSettings;
 import io.ternmq.kafka.api.ApiVersionsApi;
 import io.ternmq.kafka.codec.Api;
@@ -53,6 +57,8 @@ import io.ternmq.server.settings.ShardPlan;
 import io.ternmq.tls.ServerTls;
 import io.ternmq.tls.TlsDetector;
 import io.ternmq.tls.TlsInitializer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -407,7 +413,15 @@ public final class StandbyPorts implements AutoCloseable {
     }
 
     private static String gauge(String name, String help, double value) {
-        return String.format(Locale.ROOT, "# HELP %1$s %2$s\n# TYPE %1$s gauge\n%1$s %3$.3f\n", name, help, value);
+        var family = new Family(name, MetricsSnapshot.Type.GAUGE, help, List.of(new Sample("", "", value)));
+        var text = new StringBuilder();
+        try {
+            MetricsText.writeHeader(text, family, false);
+            MetricsText.writeSamples(text, family, "");
+        } catch (IOException inMemory) {
+            throw new UncheckedIOException(inMemory);
+        }
+        return text.toString();
     }
 
     private static FullHttpResponse response(int code, String type, String body) {

@@ -19,7 +19,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.zip.Deflater;
@@ -32,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Metrics {
     private static final String OPEN_METRICS = "application/openmetrics-text";
-    private static final double EXACT_MAX = 1e15;
 
     private final String cluster;
     private final List<String> shards;
@@ -113,27 +111,11 @@ public final class Metrics {
     }
 
     private void write(Writer out, List<Part> parts, boolean isOpenMetrics) throws IOException {
-        Family family = parts.get(0).family;
-        String name = family.type() == MetricsSnapshot.Type.COUNTER && !isOpenMetrics
-                ? family.name() + "_total"
-                : family.name();
-        out.write("# HELP " + name + " " + family.help() + "\n");
-        out.write("# TYPE " + name + " " + family.type().name().toLowerCase(Locale.ROOT) + "\n");
+        MetricsText.writeHeader(out, parts.get(0).family, isOpenMetrics);
         for (Part part : parts) {
-            String common = MetricsSnapshot.labels("cluster", cluster, "node_type", "broker", "node_id", part.broker)
-                    .substring(1);
-            for (Sample sample : part.family.samples()) {
-                out.write(family.name() + sample.suffix() + "{" + common + sample.labels() + "} "
-                        + number(sample.value()) + "\n");
-            }
+            String common = MetricsSnapshot.labels("cluster", cluster, "node_type", "broker", "node_id", part.broker);
+            MetricsText.writeSamples(out, part.family, common);
         }
-    }
-
-    private static String number(double value) {
-        if (value == Math.rint(value) && Math.abs(value) < EXACT_MAX) {
-            return Long.toString((long) value);
-        }
-        return Double.toString(value).replace("Infinity", value > 0 ? "+Inf" : "Inf");
     }
 
     /**
