@@ -67,7 +67,7 @@ final class ConsulRegistry implements Registry {
                 instance.metadata(),
                 "Check",
                 check);
-        send(PUT, "/v1/agent/service/register", RegistryJson.write(entry)).requireSuccess();
+        send(PUT, "/v1/agent/service/register", JsonTree.write(entry)).requireSuccess();
         // The check must be updated separately, because registering again keeps the check's old status and deadline.
         updateCheck(instance).requireSuccess();
     }
@@ -86,7 +86,7 @@ final class ConsulRegistry implements Registry {
         return send(
                 PUT,
                 "/v1/agent/check/update/service:" + id(instance),
-                RegistryJson.write(Map.of("Status", status(instance))));
+                JsonTree.write(Map.of("Status", status(instance))));
     }
 
     @Override

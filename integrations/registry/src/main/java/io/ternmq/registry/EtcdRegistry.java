@@ -113,7 +113,7 @@ final class EtcdRegistry implements Registry {
         watched.put("start_revision", Long.toString(known + 1));
         try {
             Response unused =
-                    send("/v3/watch", RegistryJson.write(Map.of("create_request", watched)), waitMax, WATCH_LINES);
+                    send("/v3/watch", JsonTree.write(Map.of("create_request", watched)), waitMax, WATCH_LINES);
         } catch (ResponseTimeoutException nothingChanged) {
             return; // A timeout may also mean that etcd is down; the next request reveals that.
         }
@@ -142,7 +142,7 @@ final class EtcdRegistry implements Registry {
     }
 
     private RegistryJson call(String target, Map<String, Object> request) throws IOException, InterruptedException {
-        return RegistryJson.read(send(target, RegistryJson.write(request), RegistryHttp.TIMEOUT, Integer.MAX_VALUE)
+        return RegistryJson.read(send(target, JsonTree.write(request), RegistryHttp.TIMEOUT, Integer.MAX_VALUE)
                 .body());
     }
 
@@ -169,7 +169,7 @@ final class EtcdRegistry implements Registry {
         token = "";
         Map<String, String> login = Map.of("name", access.user(), "password", access.password());
         Response response =
-                post("/v3/auth/authenticate", RegistryJson.write(login), RegistryHttp.TIMEOUT, Integer.MAX_VALUE);
+                post("/v3/auth/authenticate", JsonTree.write(login), RegistryHttp.TIMEOUT, Integer.MAX_VALUE);
         token = RegistryJson.read(response.requireSuccess().body()).text("token");
     }
 

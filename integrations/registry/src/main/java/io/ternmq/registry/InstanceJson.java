@@ -15,7 +15,7 @@ final class InstanceJson {
     static String write(ServiceInstance instance) {
         Map<String, String> metadata = new TreeMap<>(instance.metadata());
         metadata.put(READY, Boolean.toString(instance.isReady()));
-        return RegistryJson.write(new TreeMap<>(Map.of("Op", 0, "Addr", instance.address(), "Metadata", metadata)));
+        return JsonTree.write(new TreeMap<>(Map.of("Op", 0, "Addr", instance.address(), "Metadata", metadata)));
     }
 
     /** Returns empty for a value that does not describe a server. */

@@ -72,7 +72,7 @@ final class NacosRegistry implements Registry {
         metadata.put("preserved.ip.delete.timeout", timeToLiveMs);
         Map<String, String> parameters = parameters(instance);
         parameters.put("enabled", Boolean.toString(instance.isReady()));
-        parameters.put("metadata", RegistryJson.write(metadata));
+        parameters.put("metadata", JsonTree.write(metadata));
         requireSuccess(send(POST, INSTANCE, parameters));
     }
 

@@ -8,10 +8,10 @@ import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.ternmq.UnavailableException;
+import io.ternmq.registry.JsonTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +25,6 @@ import org.jspecify.annotations.Nullable;
 public final class JsonObject {
 
     private static final JsonObject EMPTY = new JsonObject(Map.of());
-
-    /** Enforced here, because Jackson has such a limit only since 2.15, and Spring Boot 2.7 pins 2.13. */
-    private static final int NESTING_MAX = 16;
 
     private static final JsonFactory FACTORY = newFactory();
 
@@ -89,67 +86,25 @@ public final class JsonObject {
     }
 
     private static JsonObject read(JsonParser json) throws IOException {
-        return json.nextToken() == JsonToken.START_OBJECT ? object(json, 1) : EMPTY;
+        return json.nextToken() == JsonToken.START_OBJECT ? of(JsonTree.read(json)) : EMPTY;
     }
 
     private static UnavailableException unreadable(IOException why) {
         return new UnavailableException("malformed response body (expected: a JSON object)", why);
     }
 
-    private static @Nullable Object value(JsonParser json, int depth) throws IOException {
-        if (depth == NESTING_MAX && json.currentToken().isStructStart()) {
-            throw new IOException("nesting: more than " + NESTING_MAX + " levels");
-        }
-        return switch (json.currentToken()) {
-            case START_OBJECT -> object(json, depth + 1);
-            case START_ARRAY -> array(json, depth + 1);
-            case VALUE_NULL -> null;
-            case VALUE_NUMBER_INT -> json.getLongValue();
-            case VALUE_TRUE, VALUE_FALSE -> json.getBooleanValue();
-            default -> json.getText();
-        };
-    }
-
-    private static JsonObject object(JsonParser json, int depth) throws IOException {
-        Map<String, Object> members = new LinkedHashMap<>();
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
-            String name = json.currentName();
-            json.nextToken();
-            Object value = value(json, depth);
-            if (value != null) {
-                members.put(name, value);
-            }
-        }
-        return new JsonObject(members);
-    }
-
-    private static List<Object> array(JsonParser json, int depth) throws IOException {
-        List<Object> elements = new ArrayList<>();
-        while (json.nextToken() != JsonToken.END_ARRAY) {
-            Object element = value(json, depth);
-            if (element != null) {
-                elements.add(element);
-            }
-        }
-        return elements;
+    @SuppressWarnings("unchecked") // the keys of a JsonTree are strings
+    private static JsonObject of(@Nullable Object value) {
+        return value instanceof Map<?, ?> members ? new JsonObject((Map<String, Object>) members) : EMPTY;
     }
 
     public Set<String> names() {
         return members.keySet();
     }
 
-    /** Returns an ordered, mutable copy with nested objects as maps. */
+    /** Returns an ordered, mutable and shallow copy, with nested objects as maps. */
     public Map<String, Object> toMap() {
-        Map<String, Object> copy = new LinkedHashMap<>();
-        members.forEach((name, value) -> copy.put(name, plain(value)));
-        return copy;
-    }
-
-    private static Object plain(Object value) {
-        if (value instanceof List<?> list) {
-            return list.stream().map(JsonObject::plain).toList();
-        }
-        return value instanceof JsonObject object ? object.toMap() : value;
+        return new LinkedHashMap<>(members);
     }
 
     /** Returns a member as a string; numbers are converted. */
@@ -163,7 +118,7 @@ public final class JsonObject {
     }
 
     public JsonObject object(String name) {
-        return members.get(name) instanceof JsonObject object ? object : EMPTY;
+        return of(members.get(name));
     }
 
     public List<String> texts(String name) {
@@ -175,8 +130,8 @@ public final class JsonObject {
     public List<JsonObject> objects(String name) {
         return members.get(name) instanceof List<?> list
                 ? list.stream()
-                        .filter(JsonObject.class::isInstance)
-                        .map(JsonObject.class::cast)
+                        .filter(Map.class::isInstance)
+                        .map(JsonObject::of)
                         .toList()
                 : List.of();
     }

@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.util.ReferenceCounted;
 import io.ternmq.UnavailableException;
 import io.ternmq.client.json.JsonObject;
+import io.ternmq.registry.JsonTree;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
@@ -21,8 +22,8 @@ class OldJacksonTest {
     void theClientReadsResponses() throws Exception {
         List<URL> classPath = new ArrayList<>(
                 List.of(Path.of("target/old-jackson/jackson-core.jar").toUri().toURL()));
-        for (Class<?> library :
-                List.of(JsonObject.class, UnavailableException.class, ByteBuf.class, ReferenceCounted.class)) {
+        for (Class<?> library : List.of(
+                JsonObject.class, JsonTree.class, UnavailableException.class, ByteBuf.class, ReferenceCounted.class)) {
             classPath.add(library.getProtectionDomain().getCodeSource().getLocation());
         }
         try (URLClassLoader loader = new URLClassLoader(classPath.toArray(URL[]::new), null)) {
