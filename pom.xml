@@ -89,6 +89,7 @@
     <micrometer.version>1.18.0</micrometer.version>
     <!-- What Micrometer is built with. -->
     <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <zookeeper.version>3.9.6</zookeeper.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>

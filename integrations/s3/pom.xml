@@ -31,6 +31,37 @@
       <artifactId>agrona</artifactId>
     </dependency>
     <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>http-auth-aws</artifactId>
+      <version>${aws-sdk.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>auth</artifactId>
+      <version>${aws-sdk.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+      <version>${aws-sdk.version}</version>
+      <exclusions>
+        <!-- One request in an hour needs no more than the JDK's HTTP client. -->
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>apache5-client</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>netty-nio-client</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+      <version>${aws-sdk.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.ternmq</groupId>
       <artifactId>ternmq-embedded</artifactId>
       <scope>test</scope>
@@ -40,4 +71,23 @@
       <artifactId>ternmq-test-fixtures</artifactId>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- AWS' SDK must find only the tests' mocks, and not the credentials of the machine that builds. -->
+          <excludedEnvironmentVariables>
+            <name>AWS_ACCESS_KEY_ID</name>
+            <name>AWS_SECRET_ACCESS_KEY</name>
+            <name>AWS_PROFILE</name>
+            <name>AWS_WEB_IDENTITY_TOKEN_FILE</name>
+            <name>AWS_CONTAINER_CREDENTIALS_RELATIVE_URI</name>
+            <name>AWS_CONTAINER_CREDENTIALS_FULL_URI</name>
+          </excludedEnvironmentVariables>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

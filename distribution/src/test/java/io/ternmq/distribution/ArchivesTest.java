@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ArchivesTest {
-    private static final long BYTES_MAX = 60_000_000;
+    private static final long BYTES_MAX = 80_000_000;
 
     /** SHA-256 by path, below the top directory. */
     private static Map<String, String> tarball;

@@ -320,6 +320,14 @@ class ArchitectureTest {
             .callMethod("io.ternmq.engine.StoredMessage", "origin");
 
     @ArchTest
+    static final ArchRule onlyBucketsKnowTheAwsSdk = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.ternmq.s3..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("software.amazon..");
+
+    @ArchTest
     static final ArchRule onlyTheClusterKnowsRatis = noClasses()
             .that()
             .resideOutsideOfPackage("io.ternmq.cluster..")

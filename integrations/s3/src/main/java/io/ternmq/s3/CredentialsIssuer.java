@@ -1,41 +1,42 @@
 package io.ternmq.s3;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import io.ternmq.backup.SecretText;
 import io.ternmq.s3.TemporaryCredentials.Issued;
 import java.io.IOException;
-import java.io.StringReader;
+import java.io.InterruptedIOException;
+import java.net.SocketException;
 import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
-import java.time.DateTimeException;
-import java.time.Instant;
-import java.util.HashMap;
-import java.util.List;
+import java.time.Duration;
 import java.util.Map;
-import java.util.regex.Pattern;
-import javax.xml.stream.XMLInputFactory;
-import javax.xml.stream.XMLStreamException;
-import javax.xml.stream.XMLStreamReader;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvider;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.core.SdkSystemSetting;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.exception.SdkServiceException;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.sts.StsClient;
+import software.amazon.awssdk.services.sts.model.Credentials;
 
 /**
- * Gets temporary credentials from EC2's instance metadata service (IMDSv2), from the agent of ECS or of EKS Pod Identity,
- * or from AWS STS.
+ * Gets credentials through AWS' SDK: from EC2's instance metadata service (IMDSv2), from AWS STS, or from its default
+ * sources. For the first two, each call has a provider of its own, because {@link TemporaryCredentials} is the cache.
  */
 final class CredentialsIssuer {
-    private static final String ROLES = "/latest/meta-data/iam/security-credentials/";
     private static final String ROLE = "AWS_ROLE_ARN";
     private static final String TOKEN_FILE = "AWS_WEB_IDENTITY_TOKEN_FILE";
-    private static final String RELATIVE_URI = "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI";
-    private static final String FULL_URI = "AWS_CONTAINER_CREDENTIALS_FULL_URI";
-    private static final String AUTHORIZATION = "AWS_CONTAINER_AUTHORIZATION_TOKEN";
-    private static final String AUTHORIZATION_FILE = AUTHORIZATION + "_FILE";
-    private static final Pattern PATH = Pattern.compile("/[\\w./~?&=:+-]*");
-    private static final int RESPONSE_BYTES_MAX = 64 * 1024;
+    private static final int INSTANCE_TRIES_MAX = 4;
+    private static final long INSTANCE_RETRY_MS = 250;
+    private static final Duration STS_SILENCE = Duration.ofSeconds(10);
 
     private final String origin;
 
@@ -43,63 +44,33 @@ final class CredentialsIssuer {
         this.origin = endpoint.replaceFirst("/$", "");
     }
 
+    /** Finds credentials where AWS' own tools do. The provider caches them, and stays with the source that it found. */
+    static S3Credentials.Source defaultChain() {
+        var chain = DefaultCredentialsProvider.builder().build();
+        return () -> convert(resolve("AWS' default sources", chain::resolveCredentials));
+    }
+
+    /** The SDK repeats a failed request to STS, but not this one. */
     Issued ofInstance() throws IOException {
-        String session = send(request("/latest/api/token")
-                        .header("X-aws-ec2-metadata-token-ttl-seconds", "300")
-                        .PUT(BodyPublishers.noBody()))
-                .strip();
-        S3Credentials.requirePrintable("the token of " + origin, session);
-        String role = metadata(ROLES, session).strip();
-        if (!role.matches("[\\w+=,.@-]{1,64}")) {
-            throw new IOException("credentials: " + origin + " names no role; attach an IAM role to the instance");
-        }
-        return issued(jsonFields(metadata(ROLES + role, session)), "Token");
-    }
-
-    private String metadata(String path, String session) throws IOException {
-        return send(request(path).header("X-aws-ec2-metadata-token", session));
-    }
-
-    /** ECS names only a path. EKS names a URL, whose token is sent to no other host. */
-    Issued ofContainer(Map<String, String> environment) throws IOException {
-        String relative = environment.getOrDefault(RELATIVE_URI, "");
-        String full = environment.getOrDefault(FULL_URI, "");
-        HttpRequest.Builder request;
-        if (full.equals(origin) || full.startsWith(origin + "/")) {
-            request = containerRequest(FULL_URI, full.equals(origin) ? "/" : full.substring(origin.length()));
-            String token = authorization(environment);
-            if (!token.isEmpty()) {
-                request.header("Authorization", token);
+        for (int tries = 1; ; tries++) {
+            try (var provider = InstanceProfileCredentialsProvider.builder()
+                    .endpoint(origin)
+                    .profileFile(sdkSettings())
+                    .profileName("default")
+                    .build()) {
+                return issued(provider::resolveCredentials);
+            } catch (IOException failed) {
+                if (tries == INSTANCE_TRIES_MAX) {
+                    throw failed;
+                }
             }
-        } else if (!relative.isEmpty()) {
-            request = containerRequest(RELATIVE_URI, relative);
-        } else if (full.isEmpty()) {
-            throw new IOException("credentials: missing (expected: " + RELATIVE_URI + " or " + FULL_URI
-                    + " in the environment; give the ECS task a role, or the pod's service account a Pod Identity)");
-        } else {
-            throw new IOException("credentials: auth-endpoint is " + origin
-                    + " (expected: the scheme, host and port of " + FULL_URI + ")");
+            try {
+                TimeUnit.MILLISECONDS.sleep(tries * INSTANCE_RETRY_MS); // the service throttles an instance's requests
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted");
+            }
         }
-        // Errors omit the path, because on ECS it is all that protects the credentials.
-        return issued(jsonFields(send(request.build(), origin)), "Token");
-    }
-
-    private HttpRequest.Builder containerRequest(String variable, String path) throws IOException {
-        if (!PATH.matcher(path).matches()) {
-            throw new IOException(
-                    "credentials: " + variable + " has an invalid path (expected: such as /v1/credentials)");
-        }
-        return request(path);
-    }
-
-    /** Reads the file each time, because Kubernetes rotates the token. */
-    private static String authorization(Map<String, String> environment) throws IOException {
-        String file = environment.getOrDefault(AUTHORIZATION_FILE, "");
-        String token = file.isEmpty()
-                ? environment.getOrDefault(AUTHORIZATION, "")
-                : SecretText.read(AUTHORIZATION_FILE, Path.of(file)).strip();
-        S3Credentials.requirePrintable(file.isEmpty() ? AUTHORIZATION : AUTHORIZATION_FILE, token);
-        return token;
     }
 
     /** Reads the token each time, because Kubernetes rotates it. */
@@ -110,88 +81,93 @@ final class CredentialsIssuer {
             throw new IOException(
                     "credentials: missing (expected: " + ROLE + " and " + TOKEN_FILE + " in the environment)");
         }
-        String form = "Action=AssumeRoleWithWebIdentity&Version=2011-06-15&RoleArn=" + S3Signature.encode(role)
-                + "&RoleSessionName=" + S3Signature.encode(environment.getOrDefault("AWS_ROLE_SESSION_NAME", "ternmq"))
-                + "&WebIdentityToken="
-                + S3Signature.encode(SecretText.read(TOKEN_FILE, Path.of(file)).strip());
-        String response = send(request("/")
-                .header("Content-Type", "application/x-www-form-urlencoded")
-                .POST(BodyPublishers.ofString(form)));
-        return issued(xmlFields(response), "SessionToken");
-    }
-
-    private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create(origin + path));
-    }
-
-    private String send(HttpRequest.Builder builder) throws IOException {
-        HttpRequest request = builder.build();
-        return send(request, request.uri().toString());
-    }
-
-    /** @param shownUri names the request in errors */
-    private static String send(HttpRequest request, String shownUri) throws IOException {
-        String what = "credentials: " + request.method() + " " + shownUri;
-        S3Http.Response response = new S3Http().send(what, () -> request, RESPONSE_BYTES_MAX);
-        if (!response.isSuccess()) {
-            throw new IOException(what + " failed: " + response.describe());
-        }
-        return response.text();
-    }
-
-    private Issued issued(Map<String, String> fields, String tokenField) throws IOException {
-        for (String name : List.of("AccessKeyId", "SecretAccessKey", tokenField)) {
-            if (fields.getOrDefault(name, "").isEmpty()) {
-                throw malformed(name);
+        String token = SecretText.read(TOKEN_FILE, Path.of(file)).strip();
+        return issued(() -> {
+            try (StsClient sts = sts()) {
+                Credentials keys = sts.assumeRoleWithWebIdentity(request -> request.roleArn(role)
+                                .roleSessionName(environment.getOrDefault("AWS_ROLE_SESSION_NAME", "ternmq"))
+                                .webIdentityToken(token))
+                        .credentials();
+                return AwsSessionCredentials.builder()
+                        .accessKeyId(keys.accessKeyId())
+                        .secretAccessKey(keys.secretAccessKey())
+                        .sessionToken(keys.sessionToken())
+                        .expirationTime(keys.expiration())
+                        .build();
             }
-            S3Credentials.requirePrintable(name, fields.getOrDefault(name, ""));
-        }
-        var credentials = new S3Credentials(
-                fields.getOrDefault("AccessKeyId", ""),
-                fields.getOrDefault("SecretAccessKey", ""),
-                fields.getOrDefault(tokenField, ""));
+        });
+    }
+
+    /** Sets each option with which the environment could make the client contact another host than the endpoint. */
+    private StsClient sts() {
+        return StsClient.builder()
+                .endpointOverride(URI.create(origin))
+                .region(Region.AWS_GLOBAL)
+                .fipsEnabled(false)
+                .dualstackEnabled(false)
+                .defaultsMode(DefaultsMode.STANDARD)
+                .credentialsProvider(AnonymousCredentialsProvider.create())
+                .overrideConfiguration(client -> client.defaultProfileFile(sdkSettings()))
+                .httpClientBuilder(UrlConnectionHttpClient.builder()
+                        .proxyConfiguration(proxy -> proxy.useEnvironmentVariablesValues(false))
+                        .connectionTimeout(STS_SILENCE)
+                        .socketTimeout(STS_SILENCE))
+                .build();
+    }
+
+    /** Stands in for {@code ~/.aws/config}, which must not affect a source that the URL names. */
+    private static ProfileFile sdkSettings() {
+        return ProfileFile.builder()
+                .type(ProfileFile.Type.CONFIGURATION)
+                .content("[default]\nec2_metadata_v1_disabled = true\n")
+                .build();
+    }
+
+    private Issued issued(Supplier<AwsCredentials> request) throws IOException {
+        AwsCredentials keys = resolve(origin, request);
+        return new Issued(
+                convert(keys),
+                keys.expirationTime()
+                        .orElseThrow(() -> new IOException(
+                                "credentials: the response of " + origin + " has no valid Expiration")));
+    }
+
+    private static S3Credentials convert(AwsCredentials keys) throws IOException {
+        String token = keys instanceof AwsSessionCredentials session ? session.sessionToken() : "";
+        S3Credentials.requirePrintable("the issued key", keys.accessKeyId());
+        S3Credentials.requirePrintable("the issued token", token);
+        return new S3Credentials(keys.accessKeyId(), keys.secretAccessKey(), token);
+    }
+
+    private static AwsCredentials resolve(String source, Supplier<AwsCredentials> request) throws IOException {
         try {
-            return new Issued(credentials, Instant.parse(fields.getOrDefault("Expiration", "")));
-        } catch (DateTimeException invalid) {
-            throw malformed("Expiration");
+            return request.get();
+        } catch (RuntimeException failed) { // not passed on as the cause, which may quote a secret
+            throw new IOException("credentials: none from " + source + describe(failed));
         }
     }
 
-    /** Has no cause, because a parser's error may quote a secret. */
-    private IOException malformed(String what) {
-        return new IOException("credentials: the response of " + origin + " has no valid " + what);
-    }
-
-    private Map<String, String> jsonFields(String text) throws IOException {
-        Map<String, String> fields = new HashMap<>();
-        try (JsonParser json = new JsonFactory().createParser(text)) {
-            while (json.nextToken() != null) {
-                if (json.currentToken() == JsonToken.VALUE_STRING) {
-                    fields.put(json.currentName(), json.getText());
-                }
+    /** Omits the messages of parsers, and the path of an ECS task's credentials, which is all that protects them. */
+    private static String describe(Throwable failure) {
+        StringBuilder text = new StringBuilder();
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SdkServiceException rejected) {
+                text.append(": HTTP ").append(rejected.statusCode());
             }
-        } catch (JsonProcessingException invalid) {
-            throw malformed("JSON");
-        }
-        return fields;
-    }
-
-    private Map<String, String> xmlFields(String text) throws IOException {
-        XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
-        factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
-        Map<String, String> fields = new HashMap<>();
-        try {
-            XMLStreamReader xml = factory.createXMLStreamReader(new StringReader(text));
-            while (xml.hasNext()) {
-                xml.next();
-                if (xml.isStartElement()
-                        && xml.getLocalName().matches("AccessKeyId|SecretAccessKey|SessionToken|Expiration")) {
-                    fields.put(xml.getLocalName(), xml.getElementText().strip());
-                }
+            boolean isSafe = cause instanceof SdkException
+                    || cause instanceof SocketException
+                    || cause instanceof InterruptedIOException
+                    || cause instanceof UnknownHostException;
+            if (isSafe && cause.getMessage() != null) {
+                text.append(": ").append(cause.getMessage());
+            } else if (cause.getCause() == null && !isSafe) {
+                text.append(": ").append(cause.getClass().getSimpleName());
             }
-        } catch (XMLStreamException invalid) {
-            throw malformed("XML");
         }
-        return fields;
+        return SdkSystemSetting.AWS_CONTAINER_CREDENTIALS_RELATIVE_URI
+                .getStringValue()
+                .filter(path -> !path.isEmpty())
+                .map(path -> text.toString().replace(path, "/..."))
+                .orElse(text.toString());
     }
 }

@@ -45,6 +45,9 @@ record S3Address(URI origin, String bucketPath, String prefix, String region, Ma
             Map.entry(AUTH, "instance|container|web-identity"),
             Map.entry(AUTH_ENDPOINT, ORIGIN + "/?"));
 
+    private static final Pattern AMAZON_HOST = Pattern.compile(
+            "(?:.+\\.)?s3(?:\\.dualstack)?(?:[.-][a-z]{2}(?:-[a-z]+)+-\\d)?\\.amazonaws\\.com(?:\\.cn)?");
+
     /** The hosts of Amazon S3, Aliyun OSS and Tencent COS that begin with a bucket's name. Group 1 is the region. */
     private static final List<Pattern> VIRTUAL_HOSTS = Stream.of(
                     ".+\\.s3(?:\\.dualstack)?(?:[.-]([a-z]{2}(?:-[a-z]+)+-\\d))?\\.amazonaws\\.com(?:\\.cn)?",
@@ -121,10 +124,9 @@ record S3Address(URI origin, String bucketPath, String prefix, String region, Ma
         return Map.copyOf(found);
     }
 
-    /** Returns the Host header as the HTTP client sends it. */
-    String host() {
-        int usualPort = origin.getScheme().equals("https") ? 443 : 80;
-        return origin.getPort() == usualPort ? origin.getHost() : origin.getRawAuthority();
+    /** Returns whether the host is Amazon S3's. Other names in its domain, such as EC2's, can belong to any customer. */
+    boolean isAtAmazon() {
+        return AMAZON_HOST.matcher(origin.getHost()).matches();
     }
 
     /** @param rest a slash and a key, or a query on the bucket */

@@ -5,8 +5,11 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import java.net.http.HttpRequest;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,7 +56,7 @@ final class S3Client {
 
     S3Client(S3Address address, S3Credentials.Source credentials, EpochClock clock) {
         this.address = address;
-        this.signature = new S3Signature(address, credentials);
+        this.signature = new S3Signature(address.region(), credentials);
         this.clock = clock;
     }
 
@@ -164,10 +167,10 @@ final class S3Client {
         List<Listed> all = new ArrayList<>();
         String token = "";
         do {
-            String query = (token.isEmpty() ? "" : "continuation-token=" + S3Signature.encode(token) + "&")
+            String query = (token.isEmpty() ? "" : "continuation-token=" + encode(token) + "&")
                     + "delimiter=%2F&list-type=2&max-keys=" + pageSize + "&prefix="
-                    + S3Signature.encode(address.prefix() + namePrefix)
-                    + (after.isEmpty() ? "" : "&start-after=" + S3Signature.encode(address.prefix() + after));
+                    + encode(address.prefix() + namePrefix)
+                    + (after.isEmpty() ? "" : "&start-after=" + encode(address.prefix() + after));
             List<Listed> page = new ArrayList<>();
             String next = parse(read("GET", "?" + query, TEXT_BYTES_MAX).body().toByteArray(), page);
             if (!next.isEmpty() && next.equals(token)) {
@@ -215,13 +218,30 @@ final class S3Client {
     }
 
     private String path(String name) {
-        return "/" + S3Signature.encode(address.prefix() + name).replace("%2F", "/");
+        return "/" + encode(address.prefix() + name).replace("%2F", "/");
+    }
+
+    private static String encode(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8)
+                .replace("+", "%20")
+                .replace("*", "%2A")
+                .replace("%7E", "~");
+    }
+
+    private static byte[] md5(byte[] bytes, int length) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("MD5");
+            digest.update(bytes, 0, length);
+            return digest.digest();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has MD5", e);
+        }
     }
 
     private Map<String, String> uploadHeaders(byte[] body, int length) {
         Map<String, String> headers = new HashMap<>();
         // A bucket with Object Lock rejects an upload without this header.
-        headers.put("content-md5", Base64.getEncoder().encodeToString(S3Signature.digest("MD5", body, length)));
+        headers.put("content-md5", Base64.getEncoder().encodeToString(md5(body, length)));
         String encryption = address.parameters().get(S3Address.SSE);
         if (encryption != null) {
             headers.put("x-amz-server-side-encryption", encryption);
@@ -245,14 +265,9 @@ final class S3Client {
             String method, String rest, Map<String, String> headers, byte[] body, int length, int bytesMax, Guard guard)
             throws IOException {
         URI uri = address.uri(rest);
-        String bodyHash = S3Signature.hash(body, length);
-
         S3Http.Attempt signed = () -> {
             guard.check();
-            HttpRequest.Builder request =
-                    HttpRequest.newBuilder(uri).method(method, HttpRequest.BodyPublishers.ofByteArray(body, 0, length));
-            signature.headers(method, uri, bodyHash, headers, clock.time()).forEach(request::header);
-            return request.build();
+            return signature.sign(method, uri, headers, body, length, clock.time());
         };
         return http.send(location() + ": " + method, signed, bytesMax);
     }

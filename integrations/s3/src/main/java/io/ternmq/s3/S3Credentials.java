@@ -17,23 +17,28 @@ record S3Credentials(String accessKey, String secretKey, String token) {
         S3Credentials get() throws IOException;
     }
 
-    /** Returns the one source that the address names. No source falls back to another. */
+    /**
+     * Returns the one source that the address names, or else the environment's keys. Without those, only Amazon S3 gets
+     * the credentials that AWS' SDK finds, because a request would show the token of the machine's role to its host.
+     */
     static Source source(S3Address address, Map<String, String> environment, EpochClock clock) {
         Map<String, String> parameters = address.parameters();
         String endpoint = parameters.get(S3Address.AUTH_ENDPOINT);
         if (endpoint != null) {
-            var issuer = new CredentialsIssuer(endpoint);
             TemporaryCredentials.Request request = switch (parameters.getOrDefault(S3Address.AUTH, "")) {
-                case "instance" -> issuer::ofInstance;
-                case "container" -> () -> issuer.ofContainer(environment);
-                default -> () -> issuer.ofWebIdentity(environment);
+                case "instance" -> new CredentialsIssuer(endpoint)::ofInstance;
+                case "container" -> () -> new ContainerAgent(endpoint).request(environment);
+                default -> () -> new CredentialsIssuer(endpoint).ofWebIdentity(environment);
             };
             return new TemporaryCredentials(request, clock);
         }
         String file = parameters.get(S3Address.CREDENTIALS);
         String profile = parameters.get(S3Address.PROFILE);
         if (file == null && profile == null) {
-            return () -> of(environment, "the environment, or in the file that ?credentials=FILE names");
+            return address.isAtAmazon()
+                            && environment.getOrDefault(ACCESS_KEY, "").isEmpty()
+                    ? CredentialsIssuer.defaultChain()
+                    : () -> of(environment, "the environment, or in the file that ?credentials=FILE names");
         }
         Path path = Path.of(
                 file != null

@@ -4,10 +4,7 @@ import io.ternmq.backup.BackupStore;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Opens {@code s3+https://HOST[:PORT]/BUCKET[/PREFIX]}, or {@code s3+http}. Only hosts that the URL names are
- * contacted, also for credentials.
- */
+/** Opens {@code s3+https://HOST[:PORT]/BUCKET[/PREFIX]}, or {@code s3+http}. */
 public final class S3Provider implements BackupStore.Provider {
     public S3Provider() {}
 

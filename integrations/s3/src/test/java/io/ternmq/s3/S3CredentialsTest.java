@@ -15,7 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,15 +25,21 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every issuer here is a mock on the loopback address. */
+/**
+ * Every issuer here is a mock on the loopback address. AWS' SDK reads the process's environment, so the tests override
+ * it with system properties.
+ */
+@Isolated
 class S3CredentialsTest {
     private static final String ROLES = "/latest/meta-data/iam/security-credentials/";
     private static final String RELATIVE_URI = "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI";
     private static final String FULL_URI = "AWS_CONTAINER_CREDENTIALS_FULL_URI";
     private static final String TOKEN = "AWS_CONTAINER_AUTHORIZATION_TOKEN";
+    private static final S3Address AMAZON = S3Address.parse("s3+https://shop.s3.eu-west-1.amazonaws.com/tern");
     private static final String PROFILES = """
             [default]
             aws_access_key_id = first
@@ -48,6 +56,8 @@ class S3CredentialsTest {
 
     private final AtomicLong nowMs = new AtomicLong();
     private final AtomicInteger issued = new AtomicInteger();
+    private final AtomicInteger throttledCount = new AtomicInteger();
+    private final Properties before = (Properties) System.getProperties().clone();
     private HttpServer issuer;
 
     @BeforeEach
@@ -58,11 +68,16 @@ class S3CredentialsTest {
         issuer.createContext("/v1/credentials", this::servePodIdentity);
         issuer.createContext("/", this::serveSts);
         issuer.start();
+        System.setProperty("aws.ec2MetadataServiceEndpoint", origin());
+        System.setProperty("aws.containerServiceEndpoint", origin());
+        System.setProperty("aws.sharedCredentialsFile", folder.resolve("none").toString());
+        System.setProperty("aws.configFile", folder.resolve("none").toString());
     }
 
     @AfterEach
     void stop() {
         issuer.stop(0);
+        System.setProperties(before);
     }
 
     private Instant expiration() {
@@ -71,7 +86,9 @@ class S3CredentialsTest {
 
     private void serveMetadata(HttpExchange call) throws IOException {
         String request = call.getRequestMethod() + " " + call.getRequestURI();
-        if (request.equals("PUT /latest/api/token")
+        if (throttledCount.getAndDecrement() > 0) {
+            MockBucket.respond(call, 429, "");
+        } else if (request.equals("PUT /latest/api/token")
                 && call.getRequestHeaders().containsKey("X-aws-ec2-metadata-token-ttl-seconds")) {
             MockBucket.respond(call, 200, "session");
         } else if (!"session".equals(call.getRequestHeaders().getFirst("X-aws-ec2-metadata-token"))) {
@@ -106,7 +123,10 @@ class S3CredentialsTest {
         String start = "Action=AssumeRoleWithWebIdentity&Version=2011-06-15&RoleArn=arn%3Arole%2Fbackup"
                 + "&RoleSessionName=ternmq&WebIdentityToken=valid-";
         if (!form.startsWith(start)) {
-            MockBucket.respond(call, 400, "<ErrorResponse><Error><Code>InvalidIdentityToken</Code></Error>");
+            MockBucket.respond(
+                    call,
+                    400,
+                    "<ErrorResponse><Error><Code>InvalidIdentityToken</Code><Message>No such identity</Message></Error></ErrorResponse>");
             return;
         }
         MockBucket.respond(call, 200, """
@@ -159,6 +179,7 @@ class S3CredentialsTest {
 
     @Test
     void instanceCredentialsSignRequestsAndAreRenewedBeforeTheyExpire() throws IOException {
+        throttledCount.set(1);
         try (var bucket = new MockBucket()) {
             BackupStore store = BackupStore.of(bucket.destination("&" + auth("instance")), nowMs::get);
             for (int minutes : new int[] {0, 50, 57}) {
@@ -184,7 +205,7 @@ class S3CredentialsTest {
         Files.writeString(token, "hunter2");
         nowMs.set(Duration.ofHours(1).toMillis());
         assertThatThrownBy(source::get)
-                .hasMessageContaining("HTTP 400, InvalidIdentityToken")
+                .hasMessageContainingAll("HTTP 400", "No such identity")
                 .hasMessageNotContaining("hunter2");
         Files.writeString(token, "valid-2");
         assertThat(source.get().accessKey()).isEqualTo("key-2");
@@ -229,6 +250,33 @@ class S3CredentialsTest {
             assertThat(other.requests).isEmpty();
             assertThat(issued).hasValue(0);
         }
+    }
+
+    @Test
+    void onlyAmazonGetsTheMachinesRoleWithoutAParameter() throws IOException {
+        Map<String, String> keys = Map.of("AWS_ACCESS_KEY_ID", "a", "AWS_SECRET_ACCESS_KEY", "b");
+
+        assertThat(S3Credentials.source(AMAZON, keys, nowMs::get).get().accessKey())
+                .isEqualTo("a");
+        for (String host : List.of("127.0.0.1", "ec2-1.compute.amazonaws.com", "s3.amazonaws.com.test")) {
+            S3Address other = S3Address.parse("s3+https://" + host + "/bucket");
+            assertThatThrownBy(S3Credentials.source(other, Map.of(), nowMs::get)::get)
+                    .hasMessageContaining("AWS_ACCESS_KEY_ID");
+        }
+        assertThat(issued).hasValue(0);
+        assertThat(S3Credentials.source(AMAZON, Map.of(), nowMs::get).get())
+                .isEqualTo(new S3Credentials("key-1", "s", "a/b"));
+
+        System.setProperty("aws.disableEc2Metadata", "true");
+        assertThatThrownBy(S3Credentials.source(AMAZON, Map.of(), nowMs::get)::get)
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("AWS_ACCESS_KEY_ID");
+
+        issuer.createContext("/v2/credentials/hunter2", call -> MockBucket.respond(call, 404, ""));
+        System.setProperty("aws.containerCredentialsPath", "/v2/credentials/hunter2");
+        assertThatThrownBy(S3Credentials.source(AMAZON, Map.of(), nowMs::get)::get)
+                .hasMessageContaining("not found")
+                .hasMessageNotContaining("hunter2");
     }
 
     @Test

@@ -53,15 +53,12 @@ class S3StoreTest {
                 folder.resolve("keys"), "[default]\naws_access_key_id = tester\naws_secret_access_key = se/cr+et\n");
         Files.writeString(folder.resolve("wrong"), "AWS_ACCESS_KEY_ID=tester\nAWS_SECRET_ACCESS_KEY=guess\n");
         URI bucket = URI.create(server.origin() + "/backups");
-        var signature = new S3Signature(S3Address.parse(destination("", "keys")), () -> KEYS);
+        var signature = new S3Signature("us-east-1", () -> KEYS);
         HttpClient http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         await().atMost(Duration.ofMinutes(3)).ignoreExceptions().until(() -> {
-            var create = HttpRequest.newBuilder(bucket).PUT(HttpRequest.BodyPublishers.noBody());
-            signature
-                    .headers("PUT", bucket, S3Signature.hash(new byte[0], 0), Map.of(), CLOCK.time())
-                    .forEach(create::header);
-            http.send(create.build(), HttpResponse.BodyHandlers.discarding());
+            HttpRequest create = signature.sign("PUT", bucket, Map.of(), new byte[0], 0, CLOCK.time());
+            http.send(create, HttpResponse.BodyHandlers.discarding());
             store("ready").put("probe", new byte[1], 1);
             return true;
         });
