@@ -17,8 +17,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Recovers this process's arguments byte for byte. Without a UTF-8 locale (containers, cron), the JVM replaces all
- * non-ASCII bytes with question marks before {@code main} runs.
+ * Recovers this process's arguments byte for byte. Before {@code main} runs, the JVM replaces the bytes that are invalid
+ * in the locale's charset, so even a UTF-8 locale would alter a binary message body.
  *
  * <p>An argument is decoded as UTF-8. If that fails, it is decoded in the locale's charset, and if that fails too, it
  * is rejected. Only a message body may contain arbitrary bytes. In a body, each byte that is not valid UTF-8 is
