@@ -77,7 +77,7 @@ public interface Admin {
      * @param name the topic name
      * @param totalPartitions 1 to 65,535; in a database, 1 to 1,024
      * @param attributes as for {@link #putTopic(String, int, Map)}
-     * @throws UnsupportedException if the server is RocketMQ, or runs version 0.1
+     * @throws UnsupportedException if the server is RocketMQ
      */
     default void putTopicWithTotal(String name, int totalPartitions, Map<String, String> attributes) {
         throw unsupported("putTopicWithTotal");
@@ -474,8 +474,8 @@ public interface Admin {
     }
 
     /**
-     * Returns the feature level, which decides the formats that are written: 2 for those of version 0.1, 3 for those
-     * of 0.2, and one more for each later version. A database queue has none.
+     * Returns the feature level, which decides the formats that are written: 6 for those of version 0.5,
+     * and one more for each later version. A database queue has none.
      */
     default int featureLevel() {
         throw unsupported("featureLevel");

@@ -141,19 +141,19 @@ class KubernetesTest {
     void aClusterUpgradesFromTheLastRelease() throws IOException {
         String script = """
                 mkdir -p released/server/target
-                git -C "$1" archive 084f3c196 Dockerfile .dockerignore deploy/helm | tar -xC released
-                cp -a "$("$1/tests/checker/build-released" 0.4)" released/server/target/dist
+                git -C "$1" archive e82c97455 Dockerfile .dockerignore deploy/helm | tar -xC released
+                cp -a "$("$1/tests/checker/build-released")" released/server/target/dist
                 """;
         Program.start(directory, List.of("bash", "-ec", script, "-", Packages.ROOT.toString()))
                 .succeeds();
-        lab.start("image released 0.4.0").succeeds();
+        lab.start("image released 0.5.0").succeeds();
         Release release = newRelease("upgrade");
         release.install(
                 directory.resolve("released/deploy/helm/ternmq"), CLUSTER + ",keySecret=ternmq,clusterSecret=ternmq");
         release.awaitServers(3);
         release.setUpAdministrator("create");
 
-        release.underLoad("rolling upgrade from 0.4", () -> {
+        release.underLoad("rolling upgrade from 0.5", () -> {
             release.upgrade("image.tag=new,minReadySeconds=5").succeeds();
             release.awaitServers(3);
         });

@@ -98,7 +98,6 @@ public final class ClusteredServer implements AutoCloseable {
                 new LiveSettings(config.settings(), true),
                 router,
                 keys,
-                this::olderReplica,
                 SystemEpochClock.INSTANCE,
                 SystemNanoClock.INSTANCE);
         this.addition = new ShardAddition(runtime, config, shards, this::startAdded);
@@ -106,12 +105,6 @@ public final class ClusteredServer implements AutoCloseable {
         runtime.services()
                 .watchProblems(new PeerProblems(
                         runtime, config.cluster().own(), config.cluster().zone(), shards));
-    }
-
-    @Nullable
-    String olderReplica() {
-        ClusterNode node = shards.get(0).node();
-        return node == null ? "this node is starting" : node.olderReplica();
     }
 
     private ShardHandle newHandle(int number) {
@@ -219,7 +212,7 @@ public final class ClusteredServer implements AutoCloseable {
     }
 
     private static boolean isLinked(ShardHandle shard) {
-        return shard.state() != ShardHandle.State.LEADERLESS || shard.isLeaderOutdated();
+        return shard.state() != ShardHandle.State.LEADERLESS;
     }
 
     private NodeShard add(NodeConfig shardConfig) throws IOException {

@@ -106,8 +106,7 @@ public final class TernServer implements AutoCloseable {
                 .map(plan ->
                         ShardHandle.unreplicated(plan.number(), plan.remoting().brokerName()))
                 .toList());
-        var runtime =
-                new NodeRuntime(node, new LiveSettings(serverConfig, true), router, node.keys(), null, clock, elapsed);
+        var runtime = new NodeRuntime(node, new LiveSettings(serverConfig, true), router, node.keys(), clock, elapsed);
         if (!isMonitored) {
             runtime.services().disableMonitoring();
         }

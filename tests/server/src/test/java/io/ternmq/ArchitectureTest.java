@@ -308,7 +308,7 @@ class ArchitectureTest {
             .accessFieldWhere(DescribedPredicate.describe(
                     "a particular feature level is named",
                     access -> access.getTargetOwner().isEquivalentTo(FeatureLevel.class)
-                            && !Set.of("OLDEST", "NEWEST").contains(access.getName())));
+                            && !Set.of("OLDEST", "OLDEST_SERVED", "NEWEST").contains(access.getName())));
 
     /** Above the engines a message has the same fields, whichever of them has stored it. */
     @ArchTest

@@ -1,6 +1,5 @@
 package io.ternmq.admin.problem;
 
-import io.ternmq.admin.AdminException;
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.HealthProblem.AffectedMessages;
 import io.ternmq.admin.HealthProblem.Level;
@@ -9,10 +8,9 @@ import io.ternmq.admin.MonitorAdmin.Attention;
 import io.ternmq.admin.MonitorAdmin.Kind;
 import io.ternmq.admin.MonitorAdmin.Severity;
 import io.ternmq.admin.NameEscaping;
-import java.time.Instant;
 import java.util.List;
 
-/** Translates between the list of problems and {@link MonitorAdmin#attention}, its form before version 0.4. */
+/** Shows the list of problems as {@link MonitorAdmin#attention}, which the route {@code /attention} returns. */
 public final class AttentionView {
     private AttentionView() {}
 
@@ -51,43 +49,5 @@ public final class AttentionView {
             case UNDECIDED_TRANSACTIONS -> Kind.UNDECIDED;
             default -> Kind.SERVER;
         };
-    }
-
-    /** Returns the problems of a server or shard of any version. */
-    public static List<HealthProblem> problems(MonitorAdmin monitor, long nowMs) {
-        try {
-            return monitor.problems();
-        } catch (AdminException rejected) {
-            if (!rejected.isUnsupported()) {
-                throw rejected;
-            }
-            return monitor.attention().stream()
-                    .map(issue -> problem(issue).withSince(Instant.ofEpochMilli(nowMs)))
-                    .toList();
-        }
-    }
-
-    private static HealthProblem problem(Attention issue) {
-        ProblemKind kind = switch (issue.kind()) {
-            case NOBODY_CONSUMES -> ProblemKind.NO_CONSUMER;
-            case BEHIND -> issue.blockedKey() == null ? ProblemKind.GROUP_LAG : ProblemKind.BLOCKED_KEY;
-            case DEAD_LETTERS -> ProblemKind.DEAD_LETTERS;
-            case UNDECIDED -> ProblemKind.UNDECIDED_TRANSACTIONS;
-            case SERVER -> ProblemKind.OLDER_NODE;
-        };
-        if (kind == ProblemKind.OLDER_NODE) {
-            String reason = String.valueOf(issue.detail());
-            // The digits of a reason change while the problem lasts, and a subject must not.
-            return kind.at(reason.replaceAll("\\d+", "N").split(";", 2)[0], reason);
-        }
-        return GroupRules.problem(
-                kind,
-                new AffectedMessages(
-                        issue.group(),
-                        issue.topic(),
-                        issue.messages(),
-                        issue.seconds(),
-                        issue.blockedKey(),
-                        issue.detail()));
     }
 }

@@ -103,7 +103,6 @@ public enum ProblemKind {
             "upgrade",
             "the newest features are off",
             "once you no longer need to return to the previous version, run 'tern upgrade finalize'"),
-    OLDER_NODE(Weight.DEGRADING, "health", "a node of an older version reports a problem, but not its kind", ""),
     ZONE_RISK(
             Weight.ADVICE,
             "zones",

@@ -99,7 +99,7 @@ record TargetTopics(CopyEndpoint to, Keep keep, Consumer<String> notices) {
                         .isPresent();
     }
 
-    /** Returns maps that keep both orders, best first. Before its upgrade is finalized, a server takes only even ones. */
+    /** Returns maps that keep both orders, best first.  */
     private static Stream<PartitionMap> maps(String topic, NumberedPartitions sources, List<String> brokers) {
         int most = Math.min(sources.size(), brokers.size());
         List<PartitionMap> maps = new ArrayList<>();
@@ -107,23 +107,16 @@ record TargetTopics(CopyEndpoint to, Keep keep, Consumer<String> notices) {
             sources.inSameShards(brokers.size()).ifPresent(maps::add);
         }
         maps.add(sources.spreadOver(brokers, topic.hashCode(), most));
-        for (int count = most; count >= 1; count--) {
-            if (sources.size() % count == 0) {
-                maps.add(sources.spreadOver(brokers, 0, count));
-            }
-        }
         return maps.stream();
     }
 
     /** Creates the topic with the first map that the target takes. Returns why it took none, or empty. */
     private Optional<String> createWithFirst(String topic, Stream<PartitionMap> maps) {
-        String problem = "the server is of an earlier release";
+        String problem = "";
         for (PartitionMap map : maps.toList()) {
             try {
-                return to.ifSupported(admin -> admin.topics().createWithMap(topic, map.count(), map.toString()))
-                                .isPresent()
-                        ? Optional.empty()
-                        : Optional.of(problem);
+                var unused = to.admin(admin -> admin.topics().createWithMap(topic, map.count(), map.toString()));
+                return Optional.empty();
             } catch (AdminException rejection) {
                 if (rejection.kind() != AdminException.Kind.INVALID) {
                     throw rejection;

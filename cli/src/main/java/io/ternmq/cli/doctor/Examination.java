@@ -9,13 +9,10 @@ import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.NodeReport;
 import io.ternmq.admin.ServerAdmin;
-import io.ternmq.admin.problem.AttentionView;
 import io.ternmq.admin.problem.HealthRules;
-import io.ternmq.admin.problem.NodeRules;
 import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.admin.problem.ServiceRules;
 import io.ternmq.pem.CertificateFailure;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -127,17 +124,8 @@ public final class Examination {
     }
 
     private void problems() {
-        List<HealthProblem> all = new ArrayList<>(AttentionView.problems(admin.monitor(), clock.time()));
+        problems = HealthRules.merge(admin.monitor().problems());
         MonitorAdmin.Health health = admin.monitor().health();
-        // A server before version 0.4 does not judge its own machine or services. For a newer one, this adds nothing.
-        reports.forEach((node, report) -> NodeRules.check(report).forEach(each -> all.add(each.onNode(node))));
-        if (health.problems().isEmpty() && admin.capabilities().contains(Capability.BACKUPS)) {
-            attempt(
-                    "backup",
-                    () -> all.addAll(
-                            ServiceRules.backups(admin.backups().status(), Instant.ofEpochMilli(clock.time()))));
-        }
-        problems = HealthRules.merge(all);
         String status = health.status().name().toLowerCase(Locale.ROOT);
         findings.accept(
                 switch (health.status()) {

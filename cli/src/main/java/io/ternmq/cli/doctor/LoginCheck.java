@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public final class LoginCheck {
 
     private static final String NAME = "logins";
-    private static final String MANUAL = "; see docs/reference/older-versions.md";
+    private static final String MANUAL = "; see docs/operate/upgrade.md";
     /** The newest feature level of version 0.5. */
     private static final int OPEN_LEVEL_MAX = 6;
 

@@ -33,7 +33,7 @@ final class UpgradeFinalizeCommand extends LeafCommand {
     @Override
     public Integer call() throws IOException {
         return server.administer(context, admin -> {
-            UpgradeStatus status = UpgradeStatusCommand.status(admin.cluster());
+            UpgradeStatus status = admin.cluster().upgradeStatus();
             int wanted = level != null ? level : status.newestLevel();
             boolean isChanged = admin.cluster().finalizeUpgrade(wanted);
             return printResult(

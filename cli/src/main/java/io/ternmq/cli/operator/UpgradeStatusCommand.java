@@ -1,7 +1,5 @@
 package io.ternmq.cli.operator;
 
-import io.ternmq.admin.AdminException;
-import io.ternmq.admin.ClusterAdmin;
 import io.ternmq.admin.ClusterAdmin.UpgradeStatus;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.LeafCommand;
@@ -10,7 +8,6 @@ import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -32,7 +29,7 @@ final class UpgradeStatusCommand extends LeafCommand {
     @Override
     public Integer call() throws IOException {
         return server.administer(context, admin -> {
-            UpgradeStatus status = status(admin.cluster());
+            UpgradeStatus status = admin.cluster().upgradeStatus();
             return printResult(
                     Map.of("level", status.level(), "newestLevel", status.newestLevel()),
                     "feature level " + status.level()
@@ -48,28 +45,5 @@ final class UpgradeStatusCommand extends LeafCommand {
         return status.newestLevel() < known
                 ? Optional.of("; level " + known + " needs a newer version on every node")
                 : Optional.empty();
-    }
-
-    /** A leader of version 0.1 only says that it does not know the operation, so this adds the nodes' versions. */
-    static UpgradeStatus status(ClusterAdmin cluster) {
-        try {
-            return cluster.upgradeStatus();
-        } catch (AdminException rejected) {
-            if (!rejected.detail().contains("operation: cluster.upgradeStatus")) {
-                throw rejected;
-            }
-            throw AdminException.unsupported("version 0.1 has no feature levels; upgrade every node first"
-                    + cluster.nodes().stream()
-                            .map(node -> ". " + node.address() + version(cluster, node.address()))
-                            .collect(Collectors.joining()));
-        }
-    }
-
-    private static String version(ClusterAdmin cluster, String address) {
-        try {
-            return " runs " + cluster.inspect(address).version();
-        } catch (AdminException unknown) {
-            return ": " + unknown.detail();
-        }
     }
 }

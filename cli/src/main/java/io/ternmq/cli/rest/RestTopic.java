@@ -63,7 +63,7 @@ public final class RestTopic {
                 "body",
                 Base64.getEncoder().encodeToString(body)));
         long expiresAtMs = MessageExpiry.expiresAtMs(properties.get(PropertyNames.EXPIRES_AT_MS));
-        if (expiresAtMs != MessageExpiry.NEVER) { // an older server rejects this field, but would ignore the property
+        if (expiresAtMs != MessageExpiry.NEVER) {
             message.put("expireAt", Instant.ofEpochMilli(expiresAtMs).toString());
         }
         try {

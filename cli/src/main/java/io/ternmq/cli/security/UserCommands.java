@@ -4,7 +4,6 @@ import io.ternmq.Credentials;
 import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.AccountView;
-import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Role;
 import io.ternmq.admin.text.TextFile;
@@ -309,17 +308,7 @@ final class UserCommands extends HelpOption {
                 .map(user -> new AccountAdmin.NamedChange(
                         user.name(), user.change(current.getOrDefault(user.name(), List.of()))))
                 .toList();
-        try {
-            return accounts.putAll(changes);
-        } catch (AdminException rejection) {
-            if (!rejection.code().equals("unsupported")) {
-                throw rejection;
-            }
-            context.err().println("tern user import: this older server stores the users one by one");
-            return changes.stream()
-                    .map(user -> accounts.put(user.name(), user.change(), AccountAdmin.Mode.PUT))
-                    .toList();
-        }
+        return accounts.putAll(changes);
     }
 
     private static String text(List<Grant> grants) {

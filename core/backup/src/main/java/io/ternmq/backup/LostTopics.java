@@ -6,7 +6,6 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.Fences;
 import io.ternmq.protocol.partition.PartitionMap;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.OfflineSettings;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.catalog.Catalog;
@@ -137,10 +136,7 @@ final class LostTopics {
     }
 
     /** The metadata shard lists the queues in every shard. Another shard gets the list from there again. */
-    private @Nullable TopicPart part(String name, @Nullable Topic known, int[] queueNos) {
-        if (!catalog.featureLevel().has(Feature.PARTITION_MAPS)) {
-            return null;
-        }
+    private TopicPart part(String name, @Nullable Topic known, int[] queueNos) {
         int shards = Names.isShardedTopic(name) ? catalog.shardCount() : 0;
         int count = queueNos.length;
         if (known == null) {

@@ -22,6 +22,7 @@ import io.ternmq.log.storage.StorageFile;
 import io.ternmq.protocol.BufferAccess;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.state.StateTable;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.PartitionEpochs;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
@@ -262,6 +263,8 @@ public final class Restore {
                 root.delete(DataFormat.FILE);
             }
             return write(root, options, () -> {
+                // The restore has written records that versions before 0.5 cannot read.
+                DataFormat.raise(data, FeatureLevel.OLDEST_SERVED);
                 for (Catalog catalog : catalogs) {
                     DataFormat.raise(data, catalog.featureLevel());
                 }

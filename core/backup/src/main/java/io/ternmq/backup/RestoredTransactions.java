@@ -125,6 +125,6 @@ public final class RestoredTransactions {
     }
 
     private static <V> ControlRecord row(ShardLog opened, StateKey<V> key, V value) {
-        return new StateChanged(key.id(), key.type().encode(value, opened.featureLevel()));
+        return new StateChanged(key.id(), key.type().encode(value));
     }
 }

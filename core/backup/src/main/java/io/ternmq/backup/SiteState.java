@@ -14,7 +14,6 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateType;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.BackupPositions;
 import io.ternmq.shard.SiteFence;
 import java.util.Comparator;
@@ -83,7 +82,6 @@ public record SiteState(LocalShard shard) {
 
     /** Writes nothing if nothing has changed, so that an idle site stays idle. A full site can still be followed. */
     Site follow(String destinationId, String destination, int standbyLevel) {
-        shard.broker().catalog().featureLevel().require(Feature.STANDBY, "a continuous backup or a standby");
         Site known = site();
         if (known != null && isFenced()) {
             return known;

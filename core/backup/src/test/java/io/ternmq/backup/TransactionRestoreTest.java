@@ -15,13 +15,11 @@ import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.protocol.send.ProducerTransaction;
 import io.ternmq.protocol.send.TransactionalId;
 import io.ternmq.protocol.state.StateKey;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.dedup.ProducerBatchRule;
 import io.ternmq.shard.participant.Participant;
 import io.ternmq.shard.record.CommittedOffset;
-import io.ternmq.shard.record.FeatureLevelRaised;
 import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.record.TransactionBegun;
 import io.ternmq.shard.record.TransactionEnded;
@@ -304,7 +302,6 @@ class TransactionRestoreTest {
                     7 + shards.size());
             clocks.add(clock);
             shards.add(node);
-            node.change(decision -> decision.append(new FeatureLevelRaised(FeatureLevel.V0_2)));
             node.change(decision -> decision.ensureTopic(TopicConfig.of(TOPIC, 1)));
             clock.addAndGet(ahead * STEP_MS);
         }

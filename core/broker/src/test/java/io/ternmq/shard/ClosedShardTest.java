@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Map;
@@ -25,7 +24,7 @@ class ClosedShardTest {
     }
 
     private static WeakReference<Shard> sendAndClose() {
-        try (var fixture = new ShardFixture(new FaultyDisk(7)::root, LogSettings.defaults(), FeatureLevel.V0_2)) {
+        try (var fixture = new ShardFixture(new FaultyDisk(7)::root, LogSettings.defaults())) {
             fixture.topic("orders", 1);
             assertThat(new Sender(fixture, false).send("orders", "body", Map.of()).offsets)
                     .containsExactly(0L);

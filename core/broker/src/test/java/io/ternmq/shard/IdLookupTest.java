@@ -8,7 +8,6 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.record.QueuesTrimmed;
@@ -49,18 +48,6 @@ class IdLookupTest {
         assertThat(shard.shard().keys().appendedCount()).isEqualTo(4);
         assertEachMessageIsFound();
         assertThat(find(id(512))).isEmpty();
-    }
-
-    @Test
-    void eachIdHasItsOwnEntryWhileAReplicaRunsAnOlderVersion() {
-        shard.close();
-        shard = new ShardFixture(new FaultyDisk(7)::root, LogSettings.defaults(), FeatureLevel.V0_1);
-        shard.withFollowers(ShardFixture.Followers.ONE_OLDER).topic(TOPIC, 1);
-
-        send(ids(0, 100));
-
-        assertThat(shard.shard().keys().appendedCount()).isEqualTo(100);
-        assertEachMessageIsFound();
     }
 
     @ParameterizedTest

@@ -13,12 +13,10 @@ import io.ternmq.cluster.leader.DiskMonitor;
 import io.ternmq.cluster.leader.FollowerDiskMonitor;
 import io.ternmq.cluster.leader.LeaderLog;
 import io.ternmq.cluster.leader.LeadershipTransfer;
-import io.ternmq.cluster.legacy.OlderReplicas;
 import io.ternmq.cluster.membership.LocalMembership;
 import io.ternmq.cluster.observer.RemoteShard;
 import io.ternmq.cluster.peer.Observers;
 import io.ternmq.cluster.peer.PeerRpc;
-import io.ternmq.cluster.peer.Peers;
 import io.ternmq.cluster.peer.RatisSettings;
 import io.ternmq.cluster.raft.RatisNode;
 import io.ternmq.cluster.recovery.CorruptRanges;
@@ -42,7 +40,6 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.protocol.file.OwnerOnly;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.tail.FoundRecord;
 import io.ternmq.shard.tail.LogTail;
@@ -217,25 +214,6 @@ public final class ClusterNode implements AutoCloseable {
     /** Returns a node's response to an inspection request; null if its version does not know the request. Blocks. */
     public @Nullable String requestInspection(NodeAddress node, String request, long timeoutMs) throws IOException {
         return PeerRpc.INSPECT.call(node, settings.identity(), request, timeoutMs);
-    }
-
-    /**
-     * Describes a replica that may run an older version; null if there is none. Blocks while it queries the other
-     * replicas.
-     */
-    public @Nullable String olderReplica() {
-        if (catalog().featureLevel().has(Feature.STORED_LEVEL)) {
-            return null;
-        }
-        ClockMonitor.Nodes nodes = local.nodes();
-        if (nodes == null) {
-            return "the replicas are unknown";
-        }
-        try (var peers = new Peers(nodes.group(), settings.identity())) {
-            return OlderReplicas.find(Peers.others(nodes.group(), nodes.own()), peers::status);
-        } catch (IOException e) {
-            return "the replicas cannot be asked: " + e.getMessage();
-        }
     }
 
     /**

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Deletes the groups that Kafka's clients have stopped using, with their offsets. A group stays unless every shard shows
  * that nobody else relies on it. It also stays if its next consumer could not create it again as it is, or if it has a
  * backlog in a topic that keeps messages until they are consumed or for ever. Runs on the
- * metadata shard's leader, from feature level 3 on. Thread-safe.
+ * metadata shard's leader. Thread-safe.
  */
 final class GroupExpiry {
     /** By group without members: when it was last used, in epoch milliseconds. It may be up to one period earlier. */
@@ -75,14 +75,12 @@ final class GroupExpiry {
         decision.delete(LAST_USED.key(group));
     }
 
-    /** Writes a row that expiry needs. Without the level or the room for a new one, the group stays. */
+    /** Writes a row that expiry needs. Without room for a new one, the group stays. */
     static <V> void note(Decision decision, StateKey<V> key, V value) {
-        if (decision.featureLevel().has(Feature.GROUP_EXPIRY)) {
-            var write = new StateWrite(decision.state(), key, value);
-            if (write.fitsForClient()) {
-                decision.requireSpace(Decision.RECORDS_BYTES);
-                decision.append(write.record());
-            }
+        var write = new StateWrite(decision.state(), key, value);
+        if (write.fitsForClient()) {
+            decision.requireSpace(Decision.RECORDS_BYTES);
+            decision.append(write.record());
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * Makes a command that changes nothing fail on a deposed leader, which may serve stale reads for a while. It appends a
- * record without effect, which only the current leader can commit. Needs feature level 3.
+ * record without effect, which only the current leader can commit.
  */
 public final class LeaderBarrier {
     /** No transactional id is empty. */

@@ -1,8 +1,6 @@
 package io.ternmq.coordinator;
 
 import io.ternmq.protocol.member.OffsetMetadata;
-import io.ternmq.protocol.upgrade.Feature;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.state.ShardState;
 import org.jspecify.annotations.Nullable;
@@ -22,18 +20,15 @@ public record QueueOffset(String topic, int queueId, long offset, int leaderEpoc
         return new GroupOffset(topic, partition, offset, leaderEpoch, metadata);
     }
 
-    /** Returns the offset as the level stores it. Below level 5, only {@link #toRow} can hold the leader epoch. */
-    CommittedOffset toCommitted(String group, FeatureLevel level) {
-        boolean hasEpoch = leaderEpoch >= 0 && level.has(Feature.OFFSET_EPOCHS);
-        return new CommittedOffset(group, topic, queueId, offset, hasEpoch ? leaderEpoch : CommittedOffset.NO_EPOCH);
+    CommittedOffset toCommitted(String group) {
+        return new CommittedOffset(
+                group, topic, queueId, offset, leaderEpoch >= 0 ? leaderEpoch : CommittedOffset.NO_EPOCH);
     }
 
     /** Returns the row for what {@link #toCommitted} cannot hold; null if there is nothing. */
     @Nullable
-    OffsetMetadata toRow(FeatureLevel level) {
-        return metadata.isEmpty() && (leaderEpoch < 0 || level.has(Feature.OFFSET_EPOCHS))
-                ? null
-                : new OffsetMetadata(offset, leaderEpoch, metadata);
+    OffsetMetadata toRow() {
+        return metadata.isEmpty() ? null : new OffsetMetadata(offset, leaderEpoch, metadata);
     }
 
     /**

@@ -11,7 +11,6 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.EpochPage;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Decision;
@@ -81,12 +80,12 @@ sealed interface ShardOffsets {
                     continue;
                 }
                 rows.reserve(2 * (group.length() + offset.topic().length())); // the offset, and the end of its leases
-                OffsetMetadata row = offset.toRow(decision.featureLevel());
+                OffsetMetadata row = offset.toRow();
                 if (offset.offset() < 0) {
                     deleted.computeIfAbsent(offset.topic(), topic -> new HashSet<>())
                             .add(offset.queueId());
                 } else {
-                    committed.add(offset.toCommitted(group, decision.featureLevel()));
+                    committed.add(offset.toCommitted(group));
                     if (row != null) {
                         rows.rewrite(key(offset), row);
                     }
@@ -143,9 +142,8 @@ sealed interface ShardOffsets {
                     && decision.state().progress().get(group, offset.topic(), offset.queueId()) == offset.offset()
                     && decision.progress().get(group, offset.topic(), offset.queueId()) == offset.offset()
                     && decision.state().progress().leaderEpoch(group, offset.topic(), offset.queueId())
-                            == offset.toCommitted(group, decision.featureLevel())
-                                    .leaderEpoch()
-                    && Objects.equals(decision.state().table().get(key(offset)), offset.toRow(decision.featureLevel()));
+                            == offset.toCommitted(group).leaderEpoch()
+                    && Objects.equals(decision.state().table().get(key(offset)), offset.toRow());
         }
 
         private CommittedOffset committed(QueueOffset offset) {
@@ -177,8 +175,7 @@ sealed interface ShardOffsets {
             }
             client.submit(
                     StateCommand.write(outcome, decision -> {
-                        if (decision.featureLevel().has(Feature.GROUP_EXPIRY)
-                                && decision.hasSpace(Decision.RECORDS_BYTES)) {
+                        if (decision.hasSpace(Decision.RECORDS_BYTES)) {
                             LeaderBarrier.append(
                                     shard, decision); // a stale offset would repeat a committed transaction
                         }

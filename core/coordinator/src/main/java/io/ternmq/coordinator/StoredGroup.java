@@ -9,7 +9,6 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateTable;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.command.Decision;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,7 +42,6 @@ final class StoredGroup {
     private long rowBytes;
     private GroupMachine machine;
     private boolean exists;
-    private boolean mayMixProtocols;
     private boolean isRequested;
     private boolean hasUnstoredTargets;
 
@@ -77,7 +75,6 @@ final class StoredGroup {
 
     /** Returns false if the group was deleted since it was last stored. */
     boolean refresh(Decision decision) {
-        mayMixProtocols = decision.featureLevel().has(Feature.MIXED_GROUPS);
         exists = decision.state().groups().get(name) != null;
         return Objects.equals(groupRow, decision.state().table().get(CoordinatedMembers.GROUP_STATE.key(name)));
     }
@@ -133,7 +130,10 @@ final class StoredGroup {
         try {
             converted = GroupConversion.toIncremental(classic, topics, nowMs);
         } catch (GroupException obstacle) {
-            throw otherProtocol(GroupError.GROUP_ID_NOT_FOUND, ": " + obstacle.getMessage());
+            throw new GroupException(
+                    GroupError.GROUP_ID_NOT_FOUND,
+                    "the group '" + name + "' has members with group.protocol="
+                            + machine.state().type().label() + "; stop them first: " + obstacle.getMessage());
         }
         String memberId = join.apply(converted);
         classic.abort(GroupException.rebalancing());
@@ -143,16 +143,6 @@ final class StoredGroup {
 
     private void requireMayMix(GroupError error) {
         boolean isEmpty = machine instanceof ClassicGroup ? machine.members().isEmpty() : machine.size() == 0;
-        if (!mayMixProtocols && !isEmpty) {
-            throw otherProtocol(error, ", or run 'tern upgrade finalize'");
-        }
-    }
-
-    private GroupException otherProtocol(GroupError error, String detail) {
-        return new GroupException(
-                error,
-                "the group '" + name + "' has members with group.protocol="
-                        + machine.state().type().label() + "; stop them first" + detail);
     }
 
     /** Returns the group for a client that claims to be a member with the incremental protocol. */

@@ -12,7 +12,6 @@ import io.ternmq.coordinator.GroupRequest.MemberRef;
 import io.ternmq.coordinator.GroupRequest.SyncClassic;
 import io.ternmq.protocol.member.GroupState;
 import io.ternmq.protocol.member.GroupState.Phase;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -157,9 +156,7 @@ class ClassicGroupTest {
                 .map(member -> (ClassicMember) MemberRows.decode(GroupState.Type.CLASSIC, MemberRows.encode(member)))
                 .toList();
         group = new ClassicGroup(
-                CoordinatedMembers.GROUP_STATE
-                        .encode(group.state(), FeatureLevel.V0_1)
-                        .decode(CoordinatedMembers.GROUP_STATE.key("g")),
+                CoordinatedMembers.GROUP_STATE.encode(group.state()).decode(CoordinatedMembers.GROUP_STATE.key("g")),
                 stored,
                 nowMs);
     }

@@ -8,7 +8,6 @@ import io.ternmq.coordinator.GroupRequest.AdmitCommit;
 import io.ternmq.coordinator.GroupRequest.MemberRef;
 import io.ternmq.coordinator.GroupRequest.RenewIncremental;
 import io.ternmq.protocol.member.GroupState;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -163,9 +162,8 @@ class IncrementalGroupTest {
     }
 
     private void failOver() {
-        GroupState state = CoordinatedMembers.GROUP_STATE
-                .encode(group.state(), FeatureLevel.V0_1)
-                .decode(CoordinatedMembers.GROUP_STATE.key("g"));
+        GroupState state =
+                CoordinatedMembers.GROUP_STATE.encode(group.state()).decode(CoordinatedMembers.GROUP_STATE.key("g"));
         List<IncrementalMember> stored = group.members().stream()
                 .map(member -> (IncrementalMember) MemberRows.decode(state.type(), MemberRows.encode(member)))
                 .toList();

@@ -120,7 +120,6 @@ public final class CommitLog implements AutoCloseable {
     private final LogSettings settings;
     private final CommandLimits usualLimits;
     private final CommandLimits raisedLimits;
-    private final BooleanSupplier holdsLargeMessages;
 
     /** The limits of the current command. */
     private CommandLimits limits;
@@ -185,7 +184,6 @@ public final class CommitLog implements AutoCloseable {
         this.state = state;
         usualLimits = settings.limits();
         raisedLimits = settings.raisedLimits();
-        holdsLargeMessages = () -> state.featureLevel().has(Feature.LARGE_MESSAGES);
         limits = usualLimits;
         copyHold = new CopyHold(clock);
         storageName = directory.storageName();
@@ -204,7 +202,6 @@ public final class CommitLog implements AutoCloseable {
                             + settings.entryBytes()
                             + SPILL_BYTES
                             + REPLICATED_SPILL_BYTES,
-                    sealed::areReplicasUpgraded,
                     boundaries);
             logFailureLatch = new LogFailureLatch(listener);
             flusher = new LogFlusher(files, flushedPosition, logFailureLatch);
@@ -546,7 +543,7 @@ public final class CommitLog implements AutoCloseable {
      * be written. A producer's new message does not get here, because its size is checked before it is submitted.
      */
     private void allowForCopy(int recordBytes) {
-        if (recordBytes > MessageRecordLayout.RECORD_BYTES_MAX && holdsLargeMessages.getAsBoolean()) {
+        if (recordBytes > MessageRecordLayout.RECORD_BYTES_MAX) {
             limits = CommandLimits.LARGEST;
         }
     }
@@ -681,7 +678,7 @@ public final class CommitLog implements AutoCloseable {
 
     /** Returns the size limits for one command. Thread-safe. */
     public CommandLimits limits() {
-        return holdsLargeMessages.getAsBoolean() ? raisedLimits : usualLimits;
+        return raisedLimits;
     }
 
     public int recordBytesMax() {
@@ -697,6 +694,11 @@ public final class CommitLog implements AutoCloseable {
      */
     public boolean hasSpace(long bytes, boolean mayUseReserve) {
         return diskSpaceGuard.fits(bytes + entries.pendingBytes() + EntryLayout.HEADER_BYTES, mayUseReserve);
+    }
+
+    /** Returns how much space to free after {@link #hasSpace} has rejected a write that may use the reserve. */
+    public long bytesToFit(long bytes) {
+        return diskSpaceGuard.bytesToFit(bytes + EntryLayout.HEADER_BYTES);
     }
 
     /** Returns whether clients could still write this much. Unlike {@link #hasSpace}, it never reports a full disk. */

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * @param entryBytes size at which an entry is closed, at a command boundary
  * @param recordBytesMax maximum record size
  * @param commandBytesMax maximum command size, counted as in {@link CommandLimits}
- * @param bodyBytesMax above the usual 4 MiB, it raises the two limits before it, from feature level 5 on
+ * @param bodyBytesMax above the usual 4 MiB, it raises the two limits before it
  * @param reserveBytes free disk space reserved for control records and for existing records that are copied to the end
  *     of the log
  * @param keyRunEntries number of keys per sorted run of the key index

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.log.LogReader.ReadStatus;
-import io.ternmq.log.append.EntryCommitter;
 import io.ternmq.log.checkpoint.CheckpointLayout;
 import io.ternmq.log.entry.EntryLayout;
 import io.ternmq.log.entry.EntryRepair;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A command's messages are stored as a record batch, and readers get full records. */
 class RecordBatchLogTest {
@@ -254,19 +252,9 @@ class RecordBatchLogTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void entriesAndCheckpointsKeepTheOlderFormatUntilAllReplicasReadBatches(boolean areUpgraded) throws IOException {
-        fixture.log.setCommitter(new EntryCommitter() {
-            @Override
-            public void commit(ByteBuffer entries) {}
-
-            @Override
-            public boolean areReplicasUpgraded() {
-                return areUpgraded;
-            }
-        });
-        int level = areUpgraded ? 2 : 1;
+    @Test
+    void entriesAndCheckpointsWithBatchesHaveTheSecondFormat() throws IOException {
+        int level = 2;
         sendBatch(5);
         assertThat(fixture.checkpoint()).isTrue();
         fixture.kill().open();

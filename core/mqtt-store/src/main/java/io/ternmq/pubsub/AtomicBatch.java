@@ -8,8 +8,6 @@ import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecordEncoder;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.state.StateKey;
-import io.ternmq.protocol.upgrade.Feature;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -83,8 +81,7 @@ public final class AtomicBatch {
     }
 
     private <V> void put(StateKey<V> key, V value, boolean isForClient) {
-        // The shard encodes the value for its own level, where it may be text and therefore longer.
-        long valueBytes = 3L * key.type().encode(value, FeatureLevel.NEWEST).bytes().length;
+        long valueBytes = key.type().encode(value).bytes().length;
         change(recordBytes(key) + valueBytes, decision -> store(decision, key, value, isForClient));
     }
 
@@ -138,9 +135,7 @@ public final class AtomicBatch {
     public void trimQueue(String name, int topicId, long offset) {
         change(RECORD_BYTES, decision -> {
             Topic topic = decision.state().topics().get(name);
-            if (topic != null
-                    && TopicDirectory.id(topic) == topicId
-                    && decision.featureLevel().has(Feature.FREED_RANGES)) {
+            if (topic != null && TopicDirectory.id(topic) == topicId) {
                 decision.append(new QueuesTrimmed(name, List.of(new QueuesTrimmed.First(0, offset))));
             }
         });

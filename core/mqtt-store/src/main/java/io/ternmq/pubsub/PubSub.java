@@ -20,7 +20,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The services of the metadata shard's leader for one publish/subscribe adapter. Confined to one event loop, unless a
@@ -58,19 +57,13 @@ public final class PubSub implements AutoCloseable {
     /**
      * Call on the event loop.
      *
-     * @param upgradeCheck null without a cluster
      */
-    public PubSub(
-            Messaging messaging,
-            LocalShard metadata,
-            ScheduledExecutorService loop,
-            TopicRules rules,
-            @Nullable UpgradeCheck upgradeCheck) {
+    public PubSub(Messaging messaging, LocalShard metadata, ScheduledExecutorService loop, TopicRules rules) {
         this.logins =
                 AdminThreads.forLogins("tern-mqtt-login", metadata.memory().limits());
         this.access = new MqttAccess(metadata.broker().authentication());
         this.context = new PubSubContext(messaging, metadata, loop);
-        this.state = new StateStore(context, upgradeCheck);
+        this.state = new StateStore(context);
         this.topics = new TopicDirectory(context.catalog());
         this.mapping = new TopicMapping(context, state, rules);
         this.links = new HomeLinks(context, state);

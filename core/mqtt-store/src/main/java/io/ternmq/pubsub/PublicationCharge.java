@@ -6,8 +6,6 @@ import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
-import io.ternmq.protocol.upgrade.Feature;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -21,8 +19,8 @@ final class PublicationCharge {
     private final boolean hasPayer;
     private final long expectedBytes;
 
-    PublicationCharge(UserQuota quota, Publication sent, String topic, FeatureLevel level) {
-        boolean waits = sent.properties().containsKey(PropertyNames.TIMER_DELAY_MS) && level.has(Feature.PAYERS);
+    PublicationCharge(UserQuota quota, Publication sent, String topic) {
+        boolean waits = sent.properties().containsKey(PropertyNames.TIMER_DELAY_MS);
         Payer payer = waits ? quota.payer(topic) : null;
         this.quota = quota;
         this.topic = topic;

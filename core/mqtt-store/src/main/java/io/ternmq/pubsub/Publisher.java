@@ -9,7 +9,6 @@ import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Partitioner;
 import io.ternmq.shard.catalog.Topic;
@@ -186,10 +185,7 @@ public final class Publisher {
             return;
         }
         homes.update();
-        PublicationCharge charge = quota == null
-                ? null
-                : new PublicationCharge(
-                        quota, publication, topicWhenDue, context.catalog().featureLevel());
+        PublicationCharge charge = quota == null ? null : new PublicationCharge(quota, publication, topicWhenDue);
         if (topic == null && (!links.isEmpty() || !user.name().isEmpty())) {
             Callback<Topic> created =
                     callback.after(found -> append(found, clientId, publication, charge, isNew, callback));
@@ -256,11 +252,6 @@ public final class Publisher {
                 isCopied ? null : topic.config(),
                 isCopied ? null : context.catalog().sharedPartitioning(topic),
                 deletedAt(topic.name()));
-    }
-
-    /** Returns whether all nodes understand {@link #retainAlone}. */
-    public boolean mayRetainAlone() {
-        return context.catalog().featureLevel().has(Feature.RETAIN_REQUESTS);
     }
 
     /** Sets or clears the retained message for a message that is in its topic already. Checks no permission. */

@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the state of MQTT sessions in the metadata shard. The state consists of rows of its state table,
@@ -27,7 +26,6 @@ public final class StateStore {
     private static final long BUSY_RETRY_MS = 20;
 
     private final PubSubContext context;
-    private final UpgradeGate upgrade;
 
     /**
      * A part of a queue.
@@ -38,9 +36,8 @@ public final class StateStore {
      */
     public record QueuePage(Map<Long, byte[]> entries, long nextOffset, boolean isTruncated) {}
 
-    StateStore(PubSubContext context, @Nullable UpgradeCheck upgradeCheck) {
+    StateStore(PubSubContext context) {
         this.context = context;
-        this.upgrade = new UpgradeGate(context, this, upgradeCheck);
     }
 
     static boolean hasRows(Catalog catalog) {
@@ -101,14 +98,6 @@ public final class StateStore {
     /** Opens a map whose entries are on disk. Call once for each name. */
     public PagedMap openMap(String name) {
         return new PagedMap(this, name, context::nowMs);
-    }
-
-    /**
-     * Returns whether the first page of an on-disk map may be written. In a cluster, the first call returns false and
-     * starts a check of the other nodes, so call it only when a page is needed.
-     */
-    public boolean mayBeginPaging() {
-        return upgrade.isOpen();
     }
 
     public AtomicBatch newBatch() {

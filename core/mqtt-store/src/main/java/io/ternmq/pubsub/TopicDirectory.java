@@ -1,6 +1,5 @@
 package io.ternmq.pubsub;
 
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Topic;
 import java.util.function.Consumer;
@@ -63,9 +62,5 @@ public final class TopicDirectory {
     /** Returns the names of the topics that begin with the prefix. */
     public Stream<String> namesWith(String prefix) {
         return catalog.topics().stream().map(Topic::name).filter(name -> name.startsWith(prefix));
-    }
-
-    public FeatureLevel featureLevel() {
-        return catalog.featureLevel();
     }
 }

@@ -139,13 +139,6 @@ final class CallQueue {
         }
 
         void start(ShardLeader at) {
-            if (at.isOutdated()) {
-                reject(new RejectedException(
-                        ErrorCode.STOPPED,
-                        "the leader of " + handle.brokerName()
-                                + " runs an earlier version; finish the upgrade of all nodes"));
-                return;
-            }
             leader = at;
             runningAt = at;
             runningCount++;

@@ -95,12 +95,6 @@ public final class ShardHandle implements ShardRef {
         return leader != null && leader.isConnected() ? State.REMOTE : State.LEADERLESS;
     }
 
-    /** Returns whether the leader's version is too old to accept requests from other nodes. Calls are then rejected. */
-    public boolean isLeaderOutdated() {
-        ShardLeader leader = leader();
-        return leader != null && leader.isOutdated();
-    }
-
     /** Returns the shard if this node leads it. */
     public @Nullable LocalShard local() {
         return local.get();

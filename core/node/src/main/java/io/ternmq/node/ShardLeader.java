@@ -29,9 +29,4 @@ public interface ShardLeader {
     default boolean hasReplicaCaughtUp() {
         return isReplicaCurrent();
     }
-
-    /** Returns whether the leader runs a version that accepts no requests from other nodes. */
-    default boolean isOutdated() {
-        return false;
-    }
 }

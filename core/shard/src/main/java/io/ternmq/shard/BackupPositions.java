@@ -19,7 +19,7 @@ public record BackupPositions(List<Copy> copies) {
     public static final StateKey<BackupPositions> KEY = StateType.of(
                     StateKind.BACKUP_POSITIONS,
                     BackupPositions.class,
-                    new LegacyLines<>(Copy.class, BackupPositions::copies, BackupPositions::new))
+                    new LegacyLines<>(Copy.class, BackupPositions::new))
             .key();
 
     /** The id of the destination in the server's settings. */

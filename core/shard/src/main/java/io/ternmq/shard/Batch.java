@@ -10,7 +10,6 @@ import io.ternmq.log.index.Marker;
 import io.ternmq.log.index.MovedMarker;
 import io.ternmq.log.index.Removal;
 import io.ternmq.protocol.batch.BatchSummary;
-import io.ternmq.protocol.legacy.LegacyNames;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.limit.Owner;
@@ -18,7 +17,6 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKind;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendCommand;
 import io.ternmq.shard.command.AwaitMessages;
@@ -32,7 +30,6 @@ import io.ternmq.shard.delay.DelayedDelivery;
 import io.ternmq.shard.delivery.Waiters;
 import io.ternmq.shard.lease.Leases;
 import io.ternmq.shard.record.ControlRecord;
-import io.ternmq.shard.record.GroupPut;
 import io.ternmq.shard.record.RecordOutput;
 import io.ternmq.shard.record.StateChanged;
 import io.ternmq.shard.record.TopicDeleted;
@@ -67,7 +64,6 @@ final class Batch implements Decision, StagedChanges.Target {
     private final Leases leases;
     private final PartitionEpochs epochs;
     private final ShardMemory memory;
-    private final Supplier<FeatureLevel> featureLevel;
     private final Consumer<Throwable> errorHandler;
     private final IntArrayList appendedQueues = new IntArrayList();
     private final RecordOutput recordOutput = new RecordOutput();
@@ -120,10 +116,8 @@ final class Batch implements Decision, StagedChanges.Target {
             Leases leases,
             PartitionEpochs epochs,
             ShardMemory memory,
-            Supplier<FeatureLevel> featureLevel,
             Consumer<Throwable> errorHandler) {
         this.memory = memory;
-        this.featureLevel = featureLevel;
         this.discards = discards;
         this.backlogs = backlogs;
         this.log = log;
@@ -359,11 +353,6 @@ final class Batch implements Decision, StagedChanges.Target {
     }
 
     @Override
-    public FeatureLevel featureLevel() {
-        return featureLevel.get();
-    }
-
-    @Override
     public long nextOffset(int queueNo) {
         return log.nextOffset(queueNo);
     }
@@ -428,11 +417,6 @@ final class Batch implements Decision, StagedChanges.Target {
     @Override
     public void append(ControlRecord record) {
         requireUnfenced();
-        if (record instanceof TopicPut put) {
-            LegacyNames.requireTopic(put.config().name(), featureLevel());
-        } else if (record instanceof GroupPut put) {
-            LegacyNames.requireGroup(put.config().name(), featureLevel());
-        }
 
         epochs.before(record, this);
         record.encode(recordOutput.clear());

@@ -3,9 +3,9 @@ package io.ternmq.shard;
 import io.ternmq.log.CommitLog;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
-import io.ternmq.shard.legacy.LegacyState;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.RecordOutput;
+import io.ternmq.shard.record.StateChanged;
 import io.ternmq.shard.record.TransactionEnded;
 import io.ternmq.shard.state.OpenTransaction;
 import java.util.Collection;
@@ -20,7 +20,7 @@ public final class OfflineSettings {
      * reuses the previous entry's timestamp, so that the time since then still counts as downtime.
      */
     public static <V> void put(ShardLog log, StateKey<V> key, V value) {
-        append(log.log(), LegacyState.put(key.id(), key.type().encode(value, log.featureLevel())));
+        append(log.log(), new StateChanged(key.id(), key.type().encode(value)));
     }
 
     /** Deletes the rows of a kind that the log had when it was opened, under the conditions of {@link #put}. */
@@ -28,7 +28,7 @@ public final class OfflineSettings {
         appendAll(
                 log.log(),
                 log.table().ids(kind).stream()
-                        .map(id -> LegacyState.delete(id, log.featureLevel()))
+                        .map(id -> new StateChanged(id, null))
                         .toList());
     }
 

@@ -7,17 +7,16 @@ import io.ternmq.protocol.state.StateId;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateType;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.EpochPage;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
-import io.ternmq.shard.legacy.LegacyState;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.LeasesForgotten;
 import io.ternmq.shard.record.OffsetsCommitted;
+import io.ternmq.shard.record.StateChanged;
 import io.ternmq.shard.record.TopicDeleted;
 import io.ternmq.shard.record.TopicPut;
 import io.ternmq.shard.state.ShardState;
@@ -71,20 +70,16 @@ public final class PartitionEpochs {
      */
     public static void markTruncated(ShardLog opened, boolean hasGaps) {
         OfflineSettings.deleteAll(opened, StateKind.MQTT_RECEIPT);
-        if (opened.featureLevel().has(Feature.PARTITION_EPOCHS)) {
-            OfflineSettings.put(opened, UNCERTAIN_END, hasGaps);
-        } else {
-            OfflineSettings.deleteAll(opened, StateKind.GROUP_MEMBER);
-        }
+        OfflineSettings.put(opened, UNCERTAIN_END, hasGaps);
     }
 
     /**
-     * Does its work once, as soon as the feature level and the disk allow it. Call before clients' commands.
+     * Does its work once, as soon as the disk allows it. Call before clients' commands.
      *
      * @return whether there are records, which must be durable before any later message is visible
      */
     boolean begin(Consumer<Command> executor) {
-        if (hasBegun || !state.featureLevel().has(Feature.PARTITION_EPOCHS)) {
+        if (hasBegun) {
             return false;
         }
         boolean isTruncated = wasCorrupt || state.table().contains(UNCERTAIN_END);
@@ -131,7 +126,7 @@ public final class PartitionEpochs {
         });
         // Clients that know no epochs then join again, and resume at the committed offsets instead of their own.
         for (StateId member : List.copyOf(state.table().ids(StateKind.GROUP_MEMBER))) {
-            steps.accept(decision -> decision.append(LegacyState.delete(member, decision.featureLevel())));
+            steps.accept(decision -> decision.append(new StateChanged(member, null)));
         }
         if (wasCorrupt || state.table().getOrDefault(UNCERTAIN_END, false)) {
             offsetsBeyondEnd()
@@ -186,7 +181,7 @@ public final class PartitionEpochs {
     }
 
     private boolean hasEpochs(String topic) {
-        return state.featureLevel().has(Feature.PARTITION_EPOCHS) && !Names.isInternalTopic(topic);
+        return !Names.isInternalTopic(topic);
     }
 
     private int highest() {

@@ -3,7 +3,6 @@ package io.ternmq.shard;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogSettings;
 import io.ternmq.protocol.attribute.TopicRetention;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.compaction.Compaction;
 import io.ternmq.shard.compaction.LogCleaner;
@@ -22,10 +21,7 @@ import io.ternmq.shard.retention.PrefixTrim;
 import io.ternmq.shard.retention.ResolvedLetters;
 import io.ternmq.shard.retention.SegmentCleaner;
 import io.ternmq.shard.retention.SegmentReclaimer;
-import io.ternmq.shard.retention.SpaceReclaimer;
 import io.ternmq.shard.retention.TrimByAge;
-import io.ternmq.shard.retention.legacy.LogPace;
-import io.ternmq.shard.retention.legacy.OldestFirstReclaimer;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.RetentionHold;
 import io.ternmq.shard.state.ShardState;
@@ -35,10 +31,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
-import java.util.function.Supplier;
 
 /**
- * Runs the steps that delete data, in their order: {@link Expiry} deletes messages, a {@link SpaceReclaimer} frees
+ * Runs the steps that delete data, in their order: {@link Expiry} deletes messages, a {@link SegmentReclaimer} frees
  * segments, and {@link LogCleaner} compacts topics. Shard thread only.
  */
 final class RetentionTask {
@@ -58,9 +53,7 @@ final class RetentionTask {
     private final DiskPressure pressure;
     private final LogCleaner cleaner;
     private final CheckpointPrompt prompt;
-    private final SpaceReclaimer newestReclaimer;
-    private final Supplier<SpaceReclaimer> olderReclaimer;
-    private volatile SpaceReclaimer reclaimer;
+    private final SegmentReclaimer reclaimer;
     private boolean isPerTopic;
     private long plannedVersion;
     private LogSettings.RetentionPolicy plannedPolicy;
@@ -98,13 +91,8 @@ final class RetentionTask {
         var segments = new SegmentCleaner(log, state, settings, pressure, expiry, compaction, halfMessagesFrom);
         var byAge = new TrimByAge(log, state, clockJumps::agesAt, delayed, timed, compaction, expiry);
         var trim = new PrefixTrim(log, List.of(timed, halfMessagesFrom.apply(0)), compaction, pressure);
-        this.newestReclaimer = new SegmentReclaimer(
+        this.reclaimer = new SegmentReclaimer(
                 segments, new FullDiskRoll(log, settings.segmentBytes()), byAge, trim, expiry, compaction);
-        this.olderReclaimer = () -> {
-            var pace = new LogPace(log, state, settings, pressure, expiry, compaction, delayed, timed);
-            return new OldestFirstReclaimer(log, pace, byAge, trim, expiry, compaction, listener::retentionPaused);
-        };
-        this.reclaimer = newestReclaimer;
         this.cleaner = new LogCleaner(log, state, clockJumps::agesAt, (decision, topic, queueId) -> {
             expiry.recount(topic, queueId);
             reclaimer.onRemoval(decision, topic);
@@ -185,7 +173,6 @@ final class RetentionTask {
 
     /** Submits commands for the steps that are due, and returns their count. */
     int decide(long nowMs, Consumer<Command> executor) {
-        followFeatureLevel();
         if (pressure.observe(nowMs) && isPerTopic) {
             expiry.surveyNow();
         }
@@ -232,18 +219,6 @@ final class RetentionTask {
         if (nowMs >= nextSweepMs && !reclaimer.isBusy()) {
             nextSweepMs = nowMs + INTERVAL_MS;
             holds.sweep(executor);
-        }
-    }
-
-    /**
-     * Chooses the reclaimer, before its first step and when the level rises. That abandons an unfinished trim. Raising
-     * the level has left the originals of its copies to an erasure.
-     */
-    private void followFeatureLevel() {
-        boolean freesRanges = state.featureLevel().has(Feature.FREED_RANGES);
-        if (freesRanges != reclaimer.equals(newestReclaimer)) {
-            reclaimer = freesRanges ? newestReclaimer : olderReclaimer.get();
-            reclaimer.restart(isPerTopic);
         }
     }
 

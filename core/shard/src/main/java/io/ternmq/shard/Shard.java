@@ -10,6 +10,7 @@ import io.ternmq.log.LogReader;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.append.CommandLimits;
+import io.ternmq.log.fault.LogOpenException;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.log.key.KeyIndex;
 import io.ternmq.log.recovery.RecoveryReport;
@@ -114,13 +115,15 @@ public final class Shard implements AutoCloseable {
     }
 
     /**
-     * Creates the shard that acts as the only writer of an open log, and creates any missing system topics. No
-     * background work runs before {@link #start}.
+     * Creates the shard that acts as the only writer of an open log, migrates older data, and creates any missing
+     * system topics. No background work runs before {@link #start}.
      *
      * @param opened owned and closed by the shard
+     * @throws LogOpenException if the disk has no room for the migration; nothing has been changed then
      */
     public static Shard lead(
             ShardSettings settings, ShardLog opened, EpochClock clock, NanoClock nanoClock, ShardListener listener) {
+        Upgrade.requireSpaceToMigrate(opened.state(), opened.log());
         Catalog catalog = opened.catalog();
         Mailbox mailbox = new Mailbox(settings.mailboxCountMax(), settings.mailboxBytesMax());
         BatchCommitter committer = opened.committer(settings.flush() == Flush.SYNC);
@@ -141,20 +144,15 @@ public final class Shard implements AutoCloseable {
         }
     }
 
-    /** Like {@link #raiseFeatureLevel}, to the newest level. */
-    public void finalizeUpgrade() {
-        raiseFeatureLevel(FeatureLevel.NEWEST);
-    }
-
     /**
-     * Raises the only shard of an unreplicated queue to at least this level, unless it cannot be written. Call before
+     * Raises the only shard of an unreplicated queue to the newest level, unless it cannot be written. Call before
      * {@link #start}.
      */
-    public void raiseFeatureLevel(FeatureLevel level) {
-        if (!catalog.featureLevel().isAtLeast(level)
+    public void finalizeUpgrade() {
+        if (catalog.featureLevel() != FeatureLevel.NEWEST
                 && log.readOnlyReason() == null
                 && log.hasSpace(Decision.RECORDS_BYTES, true)) {
-            loop.commitNow(new InternalCommand(decision -> Upgrade.raise(decision, level)));
+            loop.commitNow(new InternalCommand(decision -> Upgrade.raise(decision, FeatureLevel.NEWEST)));
         }
     }
 

@@ -23,6 +23,9 @@ public interface ShardListener extends LogListener {
      */
     default void featureLevelRaised(FeatureLevel level) {}
 
+    /** The shard is migrating the data of an older version. The text tells the operator what that means. */
+    default void migrating(String notice) {}
+
     /** The shard stopped permanently: writes are rejected, reads still work. */
     default void shardStopped(Throwable cause) {}
 
@@ -52,13 +55,6 @@ public interface ShardListener extends LogListener {
      * the age of existing data, so retention deletes that data later.
      */
     default void clockJumped(long jumpMs) {}
-
-    /**
-     * Retention is paused although the log exceeds the retention limits by the given number of bytes. Most of those
-     * bytes are pending timed messages, which would only be copied to the end of the log. Called once each time the
-     * pause starts.
-     */
-    default void retentionPaused(long bytes) {}
 
     /**
      * Retention is blocked, because the retained message at the log position cannot be read. No segment is deleted

@@ -13,7 +13,6 @@ import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.dedup.RecentSends;
 import io.ternmq.shard.dedup.RetriedSends;
-import io.ternmq.shard.legacy.ReplicaVersions;
 import io.ternmq.shard.retention.DiskPressure;
 import io.ternmq.shard.state.OpenTransaction;
 import io.ternmq.shard.state.Progress;
@@ -36,7 +35,6 @@ public final class ShardLog implements AutoCloseable {
     private final ShardState state;
     private final Catalog catalog = new Catalog();
     private boolean replicated;
-    private @Nullable ReplicaVersions versions;
     private boolean earlyAck;
     private boolean isStateCurrent = true;
 
@@ -194,8 +192,7 @@ public final class ShardLog implements AutoCloseable {
      * @param committer waits for the quorum
      */
     public void commitBy(EntryCommitter committer) {
-        versions = new ReplicaVersions(committer, state);
-        log.setCommitter(versions);
+        log.setCommitter(committer);
         replicated = true;
     }
 
@@ -242,16 +239,6 @@ public final class ShardLog implements AutoCloseable {
     @Nullable
     RetriedSends retriedSends() {
         return recentSends == null ? null : new RetriedSends(recentSends, log);
-    }
-
-    FeatureLevel writableLevel() {
-        return versions == null ? state.featureLevel() : versions.level();
-    }
-
-    /** Returns null outside a cluster. */
-    @Nullable
-    ReplicaVersions versions() {
-        return versions;
     }
 
     boolean isReplicated() {

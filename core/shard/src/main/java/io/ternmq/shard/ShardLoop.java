@@ -26,7 +26,6 @@ import io.ternmq.shard.delay.DelayedDelivery;
 import io.ternmq.shard.delivery.Deadlines;
 import io.ternmq.shard.delivery.Waiters;
 import io.ternmq.shard.lease.Leases;
-import io.ternmq.shard.legacy.ReplicaVersions;
 import io.ternmq.shard.participant.AbortedSweep;
 import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.retention.HeldTopics;
@@ -206,7 +205,7 @@ final class ShardLoop {
                 retentionTask,
                 new DeletionSweep(log, state, timed, transactions),
                 new AbortedSweep(log, state, retentionTask::admitsSweep),
-                new Upgrade(state, conversions()));
+                new Upgrade(conversions()));
         this.memory = new ShardMemory(opened, progress, claims, waiters, leases);
         this.epochs =
                 new PartitionEpochs(log, state, clock, !syncFlush && !opened.isReplicated() && log.isPersistent());
@@ -222,7 +221,6 @@ final class ShardLoop {
                 leases,
                 epochs,
                 memory,
-                opened::writableLevel,
                 listener::commandFailed);
         this.executor = batch::add;
     }
@@ -231,7 +229,7 @@ final class ShardLoop {
         return List.of(new TopicConversion());
     }
 
-    /** Creates the system topics and publishes the recovered state. Call before the first iteration. */
+    /** Migrates older data, creates the system topics and publishes the state. Call before the first iteration. */
     void begin() {
         state.markAllChanged();
         batch.clear(nowMs);
@@ -240,6 +238,9 @@ final class ShardLoop {
         } else {
             if (log.endPosition() == 0) {
                 batch.add(new InternalCommand(decision -> Upgrade.create(decision, initialLevel, log.logId())));
+            } else if (Upgrade.needsMigration(state)) {
+                listener.migrating(Upgrade.notice(state.featureLevel()));
+                batch.add(new InternalCommand(decision -> Upgrade.raise(decision, FeatureLevel.OLDEST_SERVED)));
             }
             retentionTask.begin(executor);
             beginEpochs();
@@ -418,7 +419,7 @@ final class ShardLoop {
 
     /** Thread-safe. */
     FeatureLevel featureLevel() {
-        return opened.writableLevel();
+        return state.featureLevel();
     }
 
     ProducerSequences producerSequences() {
@@ -490,7 +491,7 @@ final class ShardLoop {
         memory.releaseExpired(nowMs);
         int done = batch.resumeYielded() + memory.purgeAbandoned(nowMs);
         if (!isReadOnly()) {
-            done += recordClockJump() + beginEpochs() + recordVersions();
+            done += recordClockJump() + beginEpochs();
             done += leases.serve(nowMs, executor);
         }
         done += pollCommands();
@@ -547,16 +548,6 @@ final class ShardLoop {
             return 0; // on a full disk, the jump is recorded once space is available
         }
         batch.add(new InternalCommand(clockJumps::persist));
-        return 1;
-    }
-
-    /** Returns 1 if a change of the replicas' versions is being recorded, otherwise 0. */
-    private int recordVersions() {
-        ReplicaVersions versions = opened.versions();
-        if (versions == null || !versions.isChanged() || !log.hasSpace(Decision.RECORDS_BYTES, true)) {
-            return 0;
-        }
-        batch.add(new InternalCommand(versions::persist));
         return 1;
     }
 

@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.ClusterId;
-import io.ternmq.shard.command.InternalCommand;
-import io.ternmq.shard.upgrade.Upgrade;
 import org.junit.jupiter.api.Test;
 
 class ClusterIdTest {
@@ -25,20 +22,6 @@ class ClusterIdTest {
             shard.restart();
 
             assertThat(id(shard)).isEqualTo(id).hasSize(22);
-        }
-    }
-
-    @Test
-    void anUpgradeAddsNoId() {
-        try (var shard = new ShardFixture(new FaultyDisk(1)::root, SETTINGS, FeatureLevel.V0_4)) {
-            assertThat(shard.shard()
-                            .submit(new InternalCommand(decision -> Upgrade.raise(decision, FeatureLevel.NEWEST))))
-                    .isTrue();
-            shard.work();
-            shard.restart();
-
-            assertThat(shard.shard().catalog().featureLevel()).isEqualTo(FeatureLevel.NEWEST);
-            assertThat(id(shard)).isEqualTo("none");
         }
     }
 

@@ -6,7 +6,6 @@ import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.ShardSettings.Flush;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -52,7 +51,7 @@ final class CompactionSimulation {
     CompactionSimulation(long seed) {
         random = new Random(seed);
         disk = new FaultyDisk(seed);
-        shard = new ShardFixture(disk::root, SETTINGS, seed % 2 == 0 ? FeatureLevel.V0_1 : FeatureLevel.NEWEST);
+        shard = new ShardFixture(disk::root, SETTINGS);
         troubles = new DiskFaults(random, disk, shard);
         asyncFlush = random.nextInt(3) == 0;
     }

@@ -8,7 +8,6 @@ import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.request.ErrorCode;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -45,7 +44,7 @@ class CompactionTest {
 
     @BeforeEach
     void openShard() {
-        shard = new ShardFixture(() -> DiskDirectory.open(folder), SHORT_LIVED, FeatureLevel.V0_1);
+        shard = new ShardFixture(() -> DiskDirectory.open(folder), SHORT_LIVED);
         shard.topic(TOPIC, 1, "COMPACTION");
         shard.topic("filler", 1);
     }

@@ -36,7 +36,7 @@ class DiskSpaceTest {
     @ParameterizedTest
     @ValueSource(strings = {"finalize", "purge", "retention of another topic", "limit of the topic"})
     void nothingIsDeletedFromALogBelowItsSizeLimit(String trigger) {
-        shard = new ShardFixture(disk::root, RetentionSimulation.SETTINGS, FeatureLevel.V0_1);
+        shard = new ShardFixture(disk::root, RetentionSimulation.SETTINGS, FeatureLevel.OLDEST_SERVED);
         shard.topic("readings", 1);
         shard.topic("settings", 1, "COMPACTION");
         shard.topic("other", 1);

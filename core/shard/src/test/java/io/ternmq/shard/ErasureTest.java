@@ -59,7 +59,7 @@ class ErasureTest {
 
     @Test
     void finalizingFromALevelWithErasureDoesNotPostponeIt() {
-        var older = new ShardFixture(new FaultyDisk(2)::root, RetentionSimulation.SETTINGS, FeatureLevel.V0_3);
+        var older = new ShardFixture(new FaultyDisk(2)::root, RetentionSimulation.SETTINGS, FeatureLevel.OLDEST_SERVED);
         older.ask(ShardFixture.put("erased", 1, Map.of("retention.time", "1h")));
         older.send("erased", SECRET);
         older.purge("erased");
@@ -163,15 +163,6 @@ class ErasureTest {
 
         assertThat(RetentionSimulation.logText(disk).contains("<other>")).isFalse();
         assertThat(positions("kept")).startsWith(original.toArray(Long[]::new));
-    }
-
-    @Test
-    void optingOutNeedsTheNewestFeatureLevel() {
-        var older = new ShardFixture(new FaultyDisk(2)::root, RetentionSimulation.SETTINGS, FeatureLevel.V0_3);
-
-        assertThat(older.tell(ShardFixture.put("stream", 1, Map.of("erasure.required", "false"))).detail)
-                .startsWith("erasure.required: false needs feature level 5");
-        older.stopQuietly();
     }
 
     private List<String> fillArchiveBeside(String topic) {

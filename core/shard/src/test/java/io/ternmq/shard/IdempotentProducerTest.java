@@ -10,7 +10,6 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.send.BatchLink;
 import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.protocol.send.ProducerTransaction;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.EncodedMessage;
@@ -46,12 +45,6 @@ class IdempotentProducerTest {
     @AfterEach
     void close() {
         shard.close();
-    }
-
-    private void startAtTheOldLevel() {
-        shard.close();
-        shard = new ShardFixture(new FaultyDisk(1)::root, LogSettings.defaults(), FeatureLevel.V0_1);
-        shard.topic(TOPIC, 2);
     }
 
     /** Returns the base offset or the error code. */
@@ -277,46 +270,6 @@ class IdempotentProducerTest {
 
         assertThat(send(1, 0, 1, "b")).isEqualTo(ErrorCode.UNKNOWN_PRODUCER);
         assertThat(send(1, 1, 0, "b")).isEqualTo(0L);
-    }
-
-    @Test
-    void aFinalizedShardNeedsNoResponseFromItsReplicas() {
-        shard.withFollowers(ShardFixture.Followers.ONE_SILENT);
-
-        assertThat(send(1, 0, 0, "a")).isEqualTo(0L);
-    }
-
-    @Test
-    void olderReplicaKeepsProducersWaiting() {
-        startAtTheOldLevel();
-        shard.withFollowers(ShardFixture.Followers.ONE_OLDER).restart();
-
-        assertThat(send(1, 0, 0, "a")).isEqualTo(ErrorCode.BUSY);
-        assertThat(shard.read(TOPIC)).isEmpty();
-    }
-
-    @Test
-    void newLeaderRemembersThatASilentReplicaWasUpgraded() {
-        startAtTheOldLevel();
-        shard.withFollowers(ShardFixture.Followers.ONE_SILENT);
-        assertThat(send(1, 0, 0, "a")).isEqualTo(ErrorCode.BUSY);
-
-        shard.withFollowers(ShardFixture.Followers.UPGRADED).work();
-        shard.withFollowers(ShardFixture.Followers.ONE_SILENT);
-
-        assertThat(send(1, 0, 0, "a")).isEqualTo(0L);
-    }
-
-    @Test
-    void olderReplicaThatJoinsLaterEndsTheUpgradedState() {
-        startAtTheOldLevel();
-        shard.withFollowers(ShardFixture.Followers.UPGRADED).work();
-
-        shard.withFollowers(ShardFixture.Followers.ONE_OLDER);
-        assertThat(send(1, 0, 0, "a")).isEqualTo(ErrorCode.BUSY);
-
-        shard.withFollowers(ShardFixture.Followers.ONE_SILENT);
-        assertThat(send(1, 0, 0, "a")).isEqualTo(ErrorCode.BUSY);
     }
 
     @Test

@@ -11,7 +11,6 @@ import io.ternmq.protocol.send.JobOutcome;
 import io.ternmq.protocol.send.JobRequest;
 import io.ternmq.protocol.send.JobRequest.Action;
 import io.ternmq.protocol.send.SendOptions;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
@@ -173,24 +172,6 @@ class JobTest {
         }
         shard.advance(2_000 * HOUR_MS);
         assertThat(entries()).isZero();
-    }
-
-    @Test
-    void aJobOfThePreviousLevelKeepsItsIdAndSaysSo() {
-        shard.close();
-        shard = new ShardFixture(new FaultyDisk(2)::root, SETTINGS, FeatureLevel.V0_4);
-        shard.ask(ShardFixture.put(TOPIC, 1, WINDOW));
-        var first = new JobRequest(Action.REPLACE, "doc", 0, "first");
-        run(first, "id", HOUR_MS);
-        shard.restart();
-        shard.finalizeUpgrade();
-
-        assertThat(run(new JobRequest(Action.CANCEL, "doc", 0, ""), 0)).isEqualTo(JobOutcome.CANCELLED);
-        assertThat(run(first, "id", 1)).isEqualTo(JobOutcome.ADDED);
-        assertThat(run(new JobRequest(Action.REPLACE, "doc", 0, "second"), "id", 1))
-                .isEqualTo(JobOutcome.SKIPPED);
-        shard.advance(2 * HOUR_MS);
-        assertThat(shard.read(TOPIC)).isEmpty();
     }
 
     @Test

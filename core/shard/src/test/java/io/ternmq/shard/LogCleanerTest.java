@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.storage.FaultyDisk;
-import io.ternmq.protocol.upgrade.FeatureLevel;
-import io.ternmq.shard.command.StateCommand;
-import io.ternmq.shard.upgrade.Upgrade;
+import io.ternmq.shard.catalog.TopicConfig;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -140,18 +139,16 @@ class LogCleanerTest {
     }
 
     @Test
-    void anExistingTopicKeepsTheServersRetentionTimeAsItsLag() {
+    void aMigratedTopicKeepsTheServersRetentionTimeAsItsLag() throws IOException {
         shard.close();
-        shard = new ShardFixture(new FaultyDisk(2)::root, LogSettings.defaults(), FeatureLevel.V0_1);
-        declare("COMPACTION");
+        var older = new FaultyDisk(2);
+        ShardFixture.writeOldestLog(
+                older::root,
+                LogSettings.defaults(),
+                TopicConfig.of(TOPIC, 1).withAttributes(Map.of("cleanup.policy", "COMPACTION")));
+        shard = new ShardFixture(older::root, LogSettings.defaults());
         put("a=1", "a=2");
-        for (var tooNew : List.of(Map.of("cleanup.policy", "compact,delete"), Map.of("delete.retention.ms", "1"))) {
-            assertThat(shard.tell(ShardFixture.put(TOPIC, 1, tooNew)).detail).contains("tern upgrade finalize");
-        }
         assertThat(after(HOUR_MS)).hasSize(2);
-
-        shard.<Boolean>ask(
-                outcome -> StateCommand.write(outcome, decision -> Upgrade.raise(decision, FeatureLevel.V0_2)));
         assertThat(after(HOUR_MS)).hasSize(2);
         shard.restart();
 

@@ -18,7 +18,6 @@ import io.ternmq.protocol.receive.LeaseStatus;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.protocol.send.ProducerTransaction;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.catalog.Topic;
@@ -288,20 +287,6 @@ class ProducerTransactionsTest {
         assertThat(workers)
                 .map(worker -> worker.consuming.committed(0))
                 .containsOnly(shard.log().queues().highWatermark(queueNo));
-    }
-
-    @Test
-    void uncommittedLeasesNeedTheNewFeatureLevel() {
-        try (var old = new ShardFixture(
-                new FaultyDisk(1)::root, LogSettings.defaults().withSizes(1 << 20, 16_384, 4_096), FeatureLevel.V0_2)) {
-            assertThat(old.<GroupConfig>tell(outcome -> StateCommands.putGroup(group("dirty", true), outcome))
-                            .errorCode)
-                    .isNotNull();
-            old.finalizeUpgrade();
-            assertThat(old.<GroupConfig>tell(outcome -> StateCommands.putGroup(group("dirty", true), outcome))
-                            .errorCode)
-                    .isNull();
-        }
     }
 
     private void assertMatches(List<Slot> model) {

@@ -12,7 +12,6 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
 import io.ternmq.log.TestBatches;
 import io.ternmq.log.TurnedClock;
-import io.ternmq.log.append.EntryCommitter;
 import io.ternmq.log.checkpoint.KeptIndexes;
 import io.ternmq.log.fault.LogFailedException;
 import io.ternmq.log.recovery.RecoveryReport;
@@ -46,6 +45,7 @@ import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.command.TopicDeletion;
 import io.ternmq.shard.dedup.RecentSends;
 import io.ternmq.shard.record.HalfMessage;
+import io.ternmq.shard.record.TopicPut;
 import io.ternmq.shard.retention.Purge;
 import io.ternmq.shard.state.ErasureState;
 import io.ternmq.shard.timer.MovedTimers;
@@ -65,7 +65,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -77,6 +76,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -101,7 +101,6 @@ final class ShardFixture implements AutoCloseable {
     private int openMessagesMax = 100_000;
     private long budgetBytes;
     private @Nullable RecentSends recentSends;
-    private @Nullable Followers followers;
     private Shard shard;
     private CommitLog commitLog;
 
@@ -175,12 +174,19 @@ final class ShardFixture implements AutoCloseable {
                 outcome -> StateCommand.read(outcome, decision -> ErasureState.of(decision.state())));
     }
 
-    void finalizeUpgrade() {
-        finalizeUpgrade(FeatureLevel.NEWEST);
+    /** Writes a log as version 0.1 left it: without a level, and with a topic's record in that version's form. */
+    static void writeOldestLog(Folder directory, LogSettings settings, TopicConfig topic) throws IOException {
+        var shard = ShardSettings.of(settings.withoutBackgroundThread(77), Flush.SYNC);
+        try (ShardLog log = ShardLog.open(shard, directory.open(), () -> 0, ShardListener.NO_OP)) {
+            OfflineSettings.append(
+                    log.log(),
+                    new TopicPut(topic, IntStream.range(0, topic.queueCount()).toArray()));
+        }
     }
 
-    void finalizeUpgrade(FeatureLevel level) {
-        this.<Boolean>ask(outcome -> StateCommand.write(outcome, decision -> Upgrade.raise(decision, level)));
+    void finalizeUpgrade() {
+        this.<Boolean>ask(
+                outcome -> StateCommand.write(outcome, decision -> Upgrade.raise(decision, FeatureLevel.NEWEST)));
     }
 
     /** Lets time pass, waking the shard whenever a task is due, with its background work in between. */
@@ -230,13 +236,6 @@ final class ShardFixture implements AutoCloseable {
         return this;
     }
 
-    /** Reopens the shard as a new leader. */
-    ShardFixture withFollowers(Followers newFollowers) {
-        followers = newFollowers;
-        restart();
-        return this;
-    }
-
     private Shard open() {
         ShardSettings shardSettings = ShardSettings.of(settings, flush)
                 .withTransactions(transactions)
@@ -249,9 +248,6 @@ final class ShardFixture implements AutoCloseable {
             commitLog = log.log();
             isRebuilt = commitLog.recoveryReport().indexRebuilt();
             restedPosition = 0;
-            if (followers != null) {
-                log.commitBy(followers);
-            }
             Shard opened = Shard.lead(shardSettings, log, clock, clock, listener);
             opened.setAuditRetention(auditRetention);
             opened.transactions().setCheckHook(questions::add);
@@ -677,11 +673,6 @@ final class ShardFixture implements AutoCloseable {
         }
 
         @Override
-        public void retentionPaused(long bytes) {
-            events.add("retention held");
-        }
-
-        @Override
         public void shardStopped(Throwable cause) {
             events.add("stopped: " + cause.getMessage());
         }
@@ -743,25 +734,5 @@ final class ShardFixture implements AutoCloseable {
 
         @Override
         public void onRejected(ErrorCode reason, String detail) {}
-    }
-
-    /** What a leader knows about the versions of its followers. */
-    enum Followers implements EntryCommitter {
-        UPGRADED,
-        ONE_OLDER,
-        ONE_SILENT;
-
-        @Override
-        public void commit(ByteBuffer entries) {}
-
-        @Override
-        public boolean areReplicasUpgraded() {
-            return this == UPGRADED;
-        }
-
-        @Override
-        public boolean hasOlderReplica() {
-            return this == ONE_OLDER;
-        }
     }
 }

@@ -148,12 +148,8 @@ final class StorageModel {
         }
     }
 
-    /**
-     * Compares what a reader of open and aborted messages got. Call after {@link #check}.
-     *
-     * @param isExact whether only compaction and the start offset may hide an aborted message or a marker
-     */
-    void checkUncommitted(Map<Long, Read> found, Map<Long, Marker> foundMarkers, long startOffset, boolean isExact) {
+    /** Compares what a reader of open and aborted messages got. Call after {@link #check}. */
+    void checkUncommitted(Map<Long, Read> found, Map<Long, Marker> foundMarkers, long startOffset) {
         found.forEach((offset, read) -> {
             Message message = messages.get(offset);
             require(message != null, offset, "has returned for read_uncommitted");
@@ -162,7 +158,7 @@ final class StorageModel {
         });
         foundMarkers.forEach(
                 (offset, marker) -> require(marker.equals(markers.get(offset)), offset, "is a wrong marker"));
-        boolean keepsAll = isExact && !policy.compacts();
+        boolean keepsAll = !policy.compacts();
         messages.forEach((offset, message) -> require(
                 found.containsKey(offset)
                         || (message.request().state == State.ABORTED && (!keepsAll || offset < startOffset)),
@@ -171,8 +167,7 @@ final class StorageModel {
         messages.keySet().retainAll(found.keySet());
         markers.headMap(startOffset).clear();
         for (long offset : markers.keySet()) {
-            boolean isNeeded =
-                    keepsAll || (isExact && messages.containsKey(offset - 1) && messages.containsKey(offset + 1));
+            boolean isNeeded = keepsAll || (messages.containsKey(offset - 1) && messages.containsKey(offset + 1));
             require(!isNeeded || foundMarkers.containsKey(offset), offset, "has lost its marker");
         }
     }

@@ -55,9 +55,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A shard that ages on a small disk, in virtual time. The seed draws its level, its sizes and its operations. After
+ * A shard that ages on a small disk, in virtual time. The seed draws  its sizes and its operations. After
  * each step, readers must get what the {@link StorageModel} allows. At rest, the log must be within its bound, accept
- * sends, and copy nothing. From level 4 on, no start offset may move by itself, no file may keep an erased value, and a
+ * sends, and copy nothing. No start offset may move by itself, no file may keep an erased value, and a
  * follower must have the leader's files. Lookups must agree with reads, and a backup or an undo with the earlier state.
  */
 final class StorageSimulation implements AutoCloseable {
@@ -104,8 +104,7 @@ final class StorageSimulation implements AutoCloseable {
     private final long serverLimitBytes;
     private int transactionNumber;
     private int serial;
-    private final boolean hadOlderLevel;
-    private FeatureLevel level;
+    private boolean isFinalized;
     private final boolean hasCompactionLag;
 
     /** The number of steps that are left when topics outside the models come and go; -1 for never. */
@@ -118,9 +117,7 @@ final class StorageSimulation implements AutoCloseable {
         extraTopicsStep = seed % 4 == 0 ? new SplittableRandom(-seed).nextInt(1, 60) : -1;
         segmentBytes = 16_384 << random.nextInt(3);
         keyCount = 50 << (2 * random.nextInt(4));
-        level = List.of(FeatureLevel.V0_1, FeatureLevel.V0_2, FeatureLevel.NEWEST)
-                .get(Math.min(2, random.nextInt(6)));
-        hadOlderLevel = level != FeatureLevel.NEWEST;
+        isFinalized = random.nextInt(6) >= 2;
         hasCompactionLag = random.nextInt(3) == 0;
         serverLimitBytes = random.nextBoolean() ? NEVER : 2 * LIMIT_BYTES;
         settings = RetentionSimulation.SETTINGS
@@ -134,8 +131,8 @@ final class StorageSimulation implements AutoCloseable {
                                 false,
                                 (random.nextBoolean() ? 10 : 180) * MINUTE_MS),
                         32 << 20);
-        shard = new ShardFixture(disk::root, settings, level);
-        int followerSegmentBytes = level == FeatureLevel.NEWEST ? 16_384 << random.nextInt(3) : segmentBytes;
+        shard = new ShardFixture(disk::root, settings, isFinalized ? FeatureLevel.NEWEST : FeatureLevel.OLDEST_SERVED);
+        int followerSegmentBytes = 16_384 << random.nextInt(3);
         follower = new SimulatedFollower(seed, settings.withSizes(followerSegmentBytes, 4_096, 4_096), shard, disk);
     }
 
@@ -149,9 +146,7 @@ final class StorageSimulation implements AutoCloseable {
         for (String topic : List.of("timed", "delayed", "prepared")) {
             shard.ask(ShardFixture.put(topic, 1, Map.of("retention.time", "forever")));
         }
-        if (level != FeatureLevel.V0_1) {
-            createCompacted();
-        }
+        createCompacted();
         for (int steps = 60 + random.nextInt(60); steps > 0; steps--) {
             StorageModel model = List.copyOf(models.values()).get(random.nextInt(models.size()));
             if (observer.nextInt(12) == 0) {
@@ -174,28 +169,20 @@ final class StorageSimulation implements AutoCloseable {
         List<String> byDueTime = timers.keySet().stream()
                 .sorted(Comparator.comparing(timers::get))
                 .toList();
-        if (hadOlderLevel) {
-            assertThat(shard.read("timed")).containsExactlyInAnyOrderElementsOf(byDueTime);
-        } else {
-            assertThat(shard.read("timed")).containsExactlyElementsOf(byDueTime);
-        }
+        assertThat(shard.read("timed")).containsExactlyElementsOf(byDueTime);
         assertThat(shard.read("delayed")).containsExactlyElementsOf(delayed);
         assertThat(shard.read("prepared")).containsExactlyElementsOf(committed);
         shard.run(200 * MINUTE_MS);
         settle();
-        if (level == FeatureLevel.NEWEST) {
-            checkErasure();
-        }
+        checkErasure();
         restart();
         shard.run(10 * MINUTE_MS);
         long end = shard.log().endPosition();
         shard.run(60 * MINUTE_MS);
         assertThat(shard.log().endPosition() - end).as("bytes written at rest").isZero();
-        if (level == FeatureLevel.NEWEST) {
-            assertThat(WideTopic.indexFileCount(disk))
-                    .as("index files at rest")
-                    .isLessThanOrEqualTo(WideTopic.INDEX_FILES_AT_REST_MAX);
-        }
+        assertThat(WideTopic.indexFileCount(disk))
+                .as("index files at rest")
+                .isLessThanOrEqualTo(WideTopic.INDEX_FILES_AT_REST_MAX);
         assertThat(shard.events).noneMatch(event -> event.startsWith("failed"));
     }
 
@@ -247,7 +234,7 @@ final class StorageSimulation implements AutoCloseable {
             case 47 -> interruptCopying();
             case 6 -> fillDisk();
             case 7, 8 -> follow();
-            case 9, 10, 11, 36, 37 -> send(model, level != FeatureLevel.V0_1);
+            case 9, 10, 11, 36, 37 -> send(model, true);
             case 12, 13, 14, 15 -> flood();
             case 16, 17, 18, 19, 20, 21, 22, 23 -> advance(random);
             default -> send(model, false);
@@ -308,17 +295,15 @@ final class StorageSimulation implements AutoCloseable {
 
     /** Leaves live blocks in the last of several index files, from which the index must move them to shrink. */
     private void scatterIndexBlocks() {
-        if (level != FeatureLevel.V0_1) {
-            program.add("scatter");
-            WideTopic.create(shard);
-            for (StorageModel model : models.values()) {
-                List<Item> items = IntStream.range(0, WideTopic.MESSAGES_PER_QUEUE)
-                        .mapToObj(i -> new Item("k" + random.nextInt(keyCount), "v" + serial++, ""))
-                        .toList();
-                assertThat(store(model, items, true, false)).isTrue();
-            }
-            shard.delete(WideTopic.NAME);
+        program.add("scatter");
+        WideTopic.create(shard);
+        for (StorageModel model : models.values()) {
+            List<Item> items = IntStream.range(0, WideTopic.MESSAGES_PER_QUEUE)
+                    .mapToObj(i -> new Item("k" + random.nextInt(keyCount), "v" + serial++, ""))
+                    .toList();
+            assertThat(store(model, items, true, false)).isTrue();
         }
+        shard.delete(WideTopic.NAME);
     }
 
     /** A topic is purged or deleted whose message has waited in an internal topic, and was retained there. */
@@ -342,9 +327,7 @@ final class StorageSimulation implements AutoCloseable {
         } else {
             assertThat(shard.purge("copied").result).isEqualTo(2);
         }
-        if (level == FeatureLevel.NEWEST) {
-            erased.add(body);
-        }
+        erased.add(body);
     }
 
     private void purgeOrDelete(StorageModel model) {
@@ -383,7 +366,7 @@ final class StorageSimulation implements AutoCloseable {
 
     private void checkErasure() throws IOException {
         secrets.forEach((body, model) -> {
-            if (hasCompactionLag && !hadOlderLevel && model.topic.equals("compacted") && !model.has(body)) {
+            if (hasCompactionLag && model.topic.equals("compacted") && !model.has(body)) {
                 erased.add(body);
             }
         });
@@ -433,14 +416,10 @@ final class StorageSimulation implements AutoCloseable {
     }
 
     private void finalizeUpgrade() {
-        if (level != FeatureLevel.NEWEST) {
-            boolean hadCleaner = level == FeatureLevel.V0_2;
-            level = hadCleaner || random.nextBoolean() ? FeatureLevel.NEWEST : FeatureLevel.V0_2;
-            program.add("finalize " + level);
-            shard.finalizeUpgrade(level);
-            if (!hadCleaner) {
-                createCompacted();
-            }
+        if (!isFinalized) {
+            isFinalized = true;
+            program.add("finalize");
+            shard.finalizeUpgrade();
         }
     }
 
@@ -473,7 +452,7 @@ final class StorageSimulation implements AutoCloseable {
         program.add("delay");
         String body = "delayed" + serial++;
         delayed.add(body);
-        shard.sendDelayed("delayed", body, level == FeatureLevel.NEWEST && !hadOlderLevel ? 17 : 5);
+        shard.sendDelayed("delayed", body, 17);
     }
 
     private void prepareHalfMessage() {
@@ -513,7 +492,7 @@ final class StorageSimulation implements AutoCloseable {
         program.add("fill");
         create("debug");
         // The full disk is either the leader's own, or that of a follower in its quorum.
-        boolean isFollowers = level == FeatureLevel.NEWEST && observer.nextBoolean();
+        boolean isFollowers = observer.nextBoolean();
         if (isFollowers) {
             follower.catchUp(observer);
         }
@@ -546,7 +525,7 @@ final class StorageSimulation implements AutoCloseable {
     }
 
     private void send(StorageModel model, boolean isTransactional) {
-        boolean isBatch = level != FeatureLevel.V0_1 && random.nextInt(4) > 0;
+        boolean isBatch = random.nextInt(4) > 0;
         int count = 1 + random.nextInt(random.nextInt(4) == 0 ? 3 : isBatch ? 600 : 150);
         int bodyBytes = random.nextInt(random.nextBoolean() ? 20 : 200);
         int tagRun = random.nextBoolean() ? count : 1 + random.nextInt(50);
@@ -684,11 +663,11 @@ final class StorageSimulation implements AutoCloseable {
                     .queues()
                     .minOffset(shard.shard().catalog().topic(topic).queueNo(0));
             Content all = readUncommitted(shard.log(), topic);
-            model.checkUncommitted(all.messages, all.markers, start, !hadOlderLevel);
-            if (isSettled && !hadOlderLevel) {
+            model.checkUncommitted(all.messages, all.markers, start);
+            if (isSettled) {
                 model.checkAbortedAreDeleted(shard.clock.time());
             }
-            if (!hadOlderLevel && model.keepsStart()) {
+            if (model.keepsStart()) {
                 assertThat(start).as("the start of %s", topic).isEqualTo(starts.computeIfAbsent(topic, any -> start));
             }
         });

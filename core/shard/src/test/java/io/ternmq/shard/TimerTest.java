@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.timer.MovedTimers;
@@ -245,31 +244,6 @@ class TimerTest {
         shard.work();
         assertThat(recalled.result).isEqualTo(1);
         assertThat(shard.pendingTimers()).isEqualTo(Map.of("orders", 39_999L));
-    }
-
-    @Test
-    void retentionHeldByTimersBelowLevelFourIsReportedOnce() {
-        shard.close();
-        long hourMs = TimeUnit.HOURS.toMillis(1);
-        LogSettings settings = LogSettings.defaults()
-                .withSizes(16_384, 4_096, 4_096)
-                .withSpace(new LogSettings.RetentionPolicy(hourMs, Long.MAX_VALUE), 0)
-                .withCheckpoint(new LogSettings.CheckpointInterval(8_192, hourMs));
-        var older = new FaultyDisk(1);
-        try (var first = new ShardFixture(older::root, settings.withSizes(262_144, 16_384, 4_096), FeatureLevel.V0_2)) {
-            first.topic("orders", 2);
-        }
-        shard = new ShardFixture(older::root, settings, FeatureLevel.V0_2);
-        for (int i = 0; i < 400; i++) {
-            send("m" + i + "x".repeat(4_000), 30 * DAY_MS);
-        }
-        for (int quarters = 1; quarters < 120; quarters++) {
-            shard.send("orders", 1, "x".repeat(3_000), Map.of());
-            goTo(quarters * hourMs / 4);
-            shard.maintain();
-            shard.advance(20);
-        }
-        assertThat(shard.events).containsExactly("retention held");
     }
 
     @Test

@@ -12,7 +12,6 @@ import io.ternmq.log.index.QueueIndex;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.protocol.send.ProducerTransaction;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
@@ -34,7 +33,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tails and leases in queues with open and aborted transactions. */
@@ -195,12 +193,11 @@ class TransactionReadersTest {
         assertThat(tailAll()).isEqualTo(beginsLater ? List.of("last") : List.of("open", "open", "behind", "last"));
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"V0_2", "V0_3"})
-    void aFollowerHidesAnAbortedMessageWhoseMoveItAppliesAfterTheTrim(FeatureLevel level) throws IOException {
+    @Test
+    void aFollowerHidesAnAbortedMessageWhoseMoveItAppliesAfterTheTrim() throws IOException {
         shard.close();
         disk = new FaultyDisk(1);
-        shard = new ShardFixture(disk::root, SETTINGS, level);
+        shard = new ShardFixture(disk::root, SETTINGS);
         topic = shard.topic(TOPIC, 3);
         var random = new Random(1);
 
@@ -222,9 +219,7 @@ class TransactionReadersTest {
         assertThat(follower.log().queues().copyOne(topic.queueNo(0), 0, entry)).isFalse();
         follower.close();
         shard.run(20_000);
-        assertThat(shard.log().queues().firstAborted(topic.queueNo(0)))
-                .as("removed only for older replicas")
-                .isEqualTo(level == FeatureLevel.V0_2 ? Long.MAX_VALUE : 0);
+        assertThat(shard.log().queues().firstAborted(topic.queueNo(0))).isZero();
     }
 
     @Test

@@ -42,6 +42,11 @@ final class EmbeddedEvents implements ShardListener {
     }
 
     @Override
+    public void migrating(String notice) {
+        LOG.warn("'{}': {}", address, notice);
+    }
+
+    @Override
     public void featureLevelRaised(FeatureLevel level) {
         try {
             if (directory != null) {

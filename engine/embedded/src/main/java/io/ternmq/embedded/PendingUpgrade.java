@@ -1,7 +1,6 @@
 package io.ternmq.embedded;
 
 import io.ternmq.protocol.file.AtomicFile;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.command.Decision;
@@ -31,9 +30,6 @@ final class PendingUpgrade {
     /** A clock that is further behind the log is wrong, and its correction would end the week early. */
     private static final Duration CLOCK_LAG_MAX = Duration.ofHours(1);
 
-    /** Version 0.2 took this level at once, and programs rely on its features. */
-    private static final FeatureLevel IMMEDIATE = Feature.STORED_LEVEL.firstLevel();
-
     private final Path file;
     private final EmbeddedTime time;
     private final long storedSinceMs;
@@ -58,13 +54,15 @@ final class PendingUpgrade {
         }
     }
 
-    /** Raises the level as far as it is due, and schedules the rest. Call before the shard starts. */
+    /** Finalizes the upgrade if it is due, and otherwise schedules that. Call before the shard starts. */
     void begin(EmbeddedShardAccess access) {
         Shard shard = access.shard();
         long nowMs = time.clock().time();
         long sinceMs = storedSinceMs == NOT_STARTED ? nowMs : storedSinceMs;
         long leftMs = WAIT.toMillis() - Math.max(0, nowMs - sinceMs);
-        shard.raiseFeatureLevel(leftMs > 0 ? IMMEDIATE : FeatureLevel.NEWEST);
+        if (leftMs <= 0) {
+            shard.finalizeUpgrade();
+        }
         try {
             if (shard.catalog().featureLevel() == FeatureLevel.NEWEST) {
                 Files.deleteIfExists(file);

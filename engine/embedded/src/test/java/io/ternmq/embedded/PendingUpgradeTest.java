@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class PendingUpgradeTest {
-    private static final int PREVIOUS = FeatureLevel.V0_4.number();
+    private static final int PREVIOUS = FeatureLevel.V0_5.number();
     private static final int NEWEST = FeatureLevel.NEWEST.number();
 
     @TempDir
@@ -33,7 +33,7 @@ class PendingUpgradeTest {
 
     @BeforeEach
     void writeDataOfThePreviousVersion() throws IOException {
-        var settings = EmbeddedSettings.of(Map.of(), false).shard().withInitialLevel(FeatureLevel.V0_4);
+        var settings = EmbeddedSettings.of(Map.of(), false).shard().withInitialLevel(FeatureLevel.V0_5);
         Shard.open(settings, DiskDirectory.open(folder.resolve("shard-0")), time.clock(), time, new ShardListener() {})
                 .close();
     }

@@ -210,12 +210,8 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
         evaluator.setBaseline(clock.time(), shard, deadLetters);
     }
 
-    /**
-     * Evaluates all enabled rules. {@link #sendNotifications} reports the result.
-     *
-     * @param isLeaderOutdated whether the leader of the named shard runs a version that cannot be sampled
-     */
-    public void evaluate(ServerAdmin admin, Predicate<String> isLeaderOutdated) {
+    /** Evaluates all enabled rules. {@link #sendNotifications} reports the result. */
+    public void evaluate(ServerAdmin admin) {
         List<HealthProblem> problems = admin.monitor().problems();
         evaluateProblems(problems);
         if (problems.stream().anyMatch(ProblemKind.WRITES_STALLED::matches)) {
@@ -226,9 +222,9 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
                 .toList();
         long nowMs = clock.time();
         Set<AlertMetric> metrics = enabledRules.stream().map(AlertRule::watch).collect(Collectors.toSet());
-        // shards do not sample the backup age, and a leader with an older version could not decode this metric
+        // Shards do not sample the backup age.
         metrics.remove(AlertMetric.BACKUP_AGE);
-        // Leaders with an older version cannot decode EXPIRING. Request the lag instead, whose sample includes it.
+        // The sample of the lag includes the expiring messages.
         if (metrics.remove(AlertMetric.EXPIRING)) {
             metrics.add(AlertMetric.LAG_SECONDS);
         }
@@ -236,7 +232,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
                 nowMs,
                 admin.shards().stream()
                         .map(shard -> readings.read(
-                                shard, () -> admin.shard(shard).monitor().reading(metrics), isLeaderOutdated))
+                                shard, () -> admin.shard(shard).monitor().reading(metrics)))
                         .toList());
         for (AlertRule rule : enabledRules) {
             try {
@@ -392,13 +388,9 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
 
     @Override
     public AlertRule putRule(AlertRule rule) {
-        if (!supports(rule.watch()) && rule.watch() == AlertMetric.HEALTH) {
-            throw AdminException.invalid("watch: health (expected: another metric until 'tern upgrade finalize'; the"
-                    + " default rule 'health' is active already, and a silence can mute it)");
-        }
         if (!supports(rule.watch())) {
             throw AdminException.invalid("watch: transaction-age (expected: another metric; Kafka's transactions need"
-                    + " a server with its own log, and 'tern upgrade finalize' after an upgrade)");
+                    + " a server with its own log)");
         }
         synchronized (this) {
             checkLimit("rules", rules, rule.name());

@@ -4,11 +4,9 @@ import io.ternmq.broker.admin.LoggedSettings;
 import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.PerShard;
-import io.ternmq.node.ShardHandle;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.NodeAdmin;
 import io.ternmq.node.admin.local.ShardAlerts;
-import io.ternmq.protocol.upgrade.Feature;
 
 /** Runs alerts on the metadata shard's leader. */
 public final class NodeAlerts {
@@ -17,11 +15,7 @@ public final class NodeAlerts {
             new LoggedSettings(new ShardAccess(shard.broker())),
             shard.broker().authentication(),
             shard.broker().clock(),
-            metric -> switch (metric) {
-                case TRANSACTION_AGE -> shard.broker().catalog().featureLevel().has(Feature.KAFKA_TRANSACTIONS);
-                case HEALTH -> shard.broker().catalog().featureLevel().has(Feature.HEALTH_RULES);
-                default -> true;
-            },
+            metric -> true,
             shard.memory().limits()));
 
     private NodeAlerts() {}
@@ -36,10 +30,7 @@ public final class NodeAlerts {
         // The first evaluation is delayed, and must not take the dead letters until then for old ones.
         alerts.setBaseline(metadata.identity().brokerName(), ShardAlerts.deadLetterCounts(metadata));
         metadata.adminExecutor().schedulePeriodic(Alerts.EVERY_MS, unused -> {
-            alerts.evaluate(admin.as(AdminCaller.OWNER), brokerName -> {
-                ShardHandle shard = metadata.node().router().byBrokerName(brokerName);
-                return shard != null && shard.isLeaderOutdated();
-            });
+            alerts.evaluate(admin.as(AdminCaller.OWNER));
             alerts.sendNotifications();
         });
     }

@@ -6,18 +6,17 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * Reads the metric sample of each shard. If a shard fails to respond once, its previous sample is reused. After two
- * failures in a row, the shard counts as down, unless its leader's version is too old to be sampled. Not thread-safe.
+ * failures in a row, the shard counts as down. Not thread-safe.
  */
 final class ShardReadings {
     private final Map<String, Reading> last = new HashMap<>();
     private final Set<String> missed = new HashSet<>();
 
-    Reading read(String shard, Supplier<Reading> sample, Predicate<String> isLeaderOutdated) {
+    Reading read(String shard, Supplier<Reading> sample) {
         try {
             Reading reading = sample.get();
             last.put(shard, reading);
@@ -25,10 +24,6 @@ final class ShardReadings {
             return reading;
         } catch (AdminException unreachable) {
             Reading previous = last.getOrDefault(shard, Reading.unknown(shard));
-            if (isLeaderOutdated.test(shard)) {
-                missed.remove(shard);
-                return previous;
-            }
             return missed.add(shard) ? previous : previous.asUnreachable();
         }
     }

@@ -10,21 +10,15 @@ class ShardReadingsTest {
     private final ShardReadings readings = new ShardReadings();
 
     @Test
-    void aMissingLeaderIsAFaultButAnOlderLeaderIsNot() {
-        for (int round = 0; round < 3; round++) {
-            assertThat(damageWithoutResponse(true)).isZero();
-        }
-        assertThat(damageWithoutResponse(false)).as("the first miss").isZero();
-        assertThat(damageWithoutResponse(false)).isEqualTo(Long.MAX_VALUE);
+    void aMissingLeaderIsAFaultFromTheSecondMissOn() {
+        assertThat(damageWithoutResponse()).as("the first miss").isZero();
+        assertThat(damageWithoutResponse()).isEqualTo(Long.MAX_VALUE);
     }
 
-    private long damageWithoutResponse(boolean isLeaderOutdated) {
-        Reading reading = readings.read(
-                "broker-b",
-                () -> {
-                    throw new AdminException(AdminException.Kind.UNAVAILABLE, AdminException.SHARD_UNREACHABLE, "");
-                },
-                shard -> isLeaderOutdated);
+    private long damageWithoutResponse() {
+        Reading reading = readings.read("broker-b", () -> {
+            throw new AdminException(AdminException.Kind.UNAVAILABLE, AdminException.SHARD_UNREACHABLE, "");
+        });
         return reading.damage().value();
     }
 }

@@ -43,15 +43,6 @@ import java.util.stream.IntStream;
 final class HttpRoutes {
     static final int BODY_BYTES_MAX = 8 * 1024 * 1024;
 
-    /**
-     * Nodes of an older version use this header to address a single shard over HTTP. This version rejects such requests
-     * with a status that means "no leader" to the older node. If the request were served, the response would cover all
-     * shards instead of one, or a message could be stored twice.
-     */
-    static final String LEGACY_SHARD_HEADER = "Tern-Shard-Pass";
-
-    static final int WRONG_SHARD = 421;
-
     private static final String PAGE_POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; font-src 'self';"
                     + " connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
@@ -135,13 +126,7 @@ final class HttpRoutes {
             context.fail(400);
             return;
         }
-        Problem rejected = request.headers().contains(LEGACY_SHARD_HEADER)
-                ? Problem.of(
-                        WRONG_SHARD,
-                        "wrong-shard",
-                        "The request reached the wrong shard",
-                        "this node runs a newer version")
-                : access.guard.check(request, access.proxies.originOf(request));
+        Problem rejected = access.guard.check(request, access.proxies.originOf(request));
         if (rejected == null) {
             context.next();
         } else {

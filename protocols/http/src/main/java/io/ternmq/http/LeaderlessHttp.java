@@ -29,23 +29,18 @@ final class LeaderlessHttp {
     /** @param problems are shown without their details, because a node without a leader cannot check a login */
     static void respond(HttpServerRequest request, boolean isCatchingUp, List<HealthProblem> problems) {
         String reason = isCatchingUp ? CATCHING_UP : NO_LEADER;
-        boolean isFromShard = request.headers().contains(HttpRoutes.LEGACY_SHARD_HEADER);
-        if (!isFromShard && LIVE.equals(request.path())) {
+        if (LIVE.equals(request.path())) {
             Json.respond(request, 200, "application/json", new Health(Status.UP, List.of(), List.of()));
-        } else if (!isFromShard && request.path() != null && HEALTH.contains(request.path())) {
+        } else if (request.path() != null && HEALTH.contains(request.path())) {
             Json.respond(
                     request,
                     503,
                     "application/json",
                     new Health(Status.DOWN, List.of(reason), HealthRules.withoutDetails(problems)));
         } else {
-            int status = isFromShard ? HttpRoutes.WRONG_SHARD : 503;
             Problem problem = Problem.of(
-                    status,
-                    "no-leader",
-                    isCatchingUp ? "The node is catching up" : "The cluster has no leader",
-                    reason);
-            Json.respond(request, status, Problem.MEDIA_TYPE, problem);
+                    503, "no-leader", isCatchingUp ? "The node is catching up" : "The cluster has no leader", reason);
+            Json.respond(request, 503, Problem.MEDIA_TYPE, problem);
         }
     }
 }

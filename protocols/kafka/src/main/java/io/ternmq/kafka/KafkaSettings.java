@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param allowsCertificateLogin whether a client certificate logs in the user that it names
  * @param createsTopics whether topics are auto-created
  * @param newTopicPartitions the partitions of a topic whose creator names no number
- * @param bodyBytesMax the largest value of a record, from feature level 5 on
+ * @param bodyBytesMax the largest value of a record
  * @param leaderOverlapMs how long a deposed leader may still serve reads, in a cluster
  * @param external null without an external address
  */

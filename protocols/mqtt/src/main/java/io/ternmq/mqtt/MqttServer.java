@@ -37,7 +37,6 @@ import io.ternmq.protocol.net.NioListener;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.pubsub.PubSub;
-import io.ternmq.pubsub.UpgradeCheck;
 import io.ternmq.tls.TlsDetector;
 import io.ternmq.tls.TlsInitializer;
 import java.net.InetSocketAddress;
@@ -68,7 +67,6 @@ public final class MqttServer implements AutoCloseable {
     private final @Nullable ChannelFactory<? extends ServerChannel> sharedListeners;
     private final Messaging messaging;
     private final ShardMqtt administration;
-    private final @Nullable UpgradeCheck upgradeCheck;
     private final MultiThreadIoEventLoopGroup group;
     private final EventLoop loop;
     private final TlsDetector tls;
@@ -80,7 +78,6 @@ public final class MqttServer implements AutoCloseable {
 
     /**
      * @param administration receives this server's admin interface while it serves
-     * @param upgradeCheck null without a cluster
      * @param sharedListeners creates listeners for the fixed ports that stay open across leader changes; null if there
      *     are no such ports
      */
@@ -88,13 +85,11 @@ public final class MqttServer implements AutoCloseable {
             MqttSettings settings,
             Messaging messaging,
             ShardMqtt administration,
-            @Nullable UpgradeCheck upgradeCheck,
             @Nullable ChannelFactory<? extends ServerChannel> sharedListeners) {
         this.settings = settings;
         this.limits = settings.connections();
         this.messaging = messaging;
         this.administration = administration;
-        this.upgradeCheck = upgradeCheck;
         this.sharedListeners = sharedListeners;
         var node = messaging.node();
         IoHandlerFactory handlers = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
@@ -293,7 +288,7 @@ public final class MqttServer implements AutoCloseable {
         }
 
         PubSub newPubSub() {
-            return new PubSub(messaging, shard, loop, settings.topics(), upgradeCheck);
+            return new PubSub(messaging, shard, loop, settings.topics());
         }
 
         MqttConnections start(PubSub pubSub, ParkedSummary parked) {

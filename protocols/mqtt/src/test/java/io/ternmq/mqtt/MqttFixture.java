@@ -19,7 +19,6 @@ import io.ternmq.log.LogSettings;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
-import io.ternmq.mqtt.connection.Wills;
 import io.ternmq.mqtt.session.DelayedProgress;
 import io.ternmq.mqtt.session.FleetSettings;
 import io.ternmq.mqtt.session.MqttSessionStore;
@@ -45,11 +44,9 @@ import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateType;
 import io.ternmq.protocol.state.StateValue;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.pubsub.HomeRows;
 import io.ternmq.pubsub.PubSub;
 import io.ternmq.pubsub.TopicRules;
-import io.ternmq.pubsub.UpgradeCheck;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
@@ -108,8 +105,6 @@ final class MqttFixture implements AutoCloseable {
 
     /** From the next start on, it answers for the other nodes of a cluster. */
     @Nullable
-    UpgradeCheck upgradeCheck;
-
     private final ShardMqtt administration = new ShardMqtt();
     /** What the shard auto-creates, from the next start on. */
     CreationRules creation = new CreationRules(true, true);
@@ -221,7 +216,6 @@ final class MqttFixture implements AutoCloseable {
                         FleetSettings.DEFAULT),
                 new Messaging(node),
                 administration,
-                upgradeCheck,
                 null);
         started.serve(led);
         return started;
@@ -437,7 +431,6 @@ final class MqttFixture implements AutoCloseable {
         return Stream.<StateType<?>>of(
                         MqttSessionStore.SESSION,
                         MqttSessionStore.FLIGHT,
-                        Wills.ROWS,
                         HomeRows.RETAINED,
                         DelayedProgress.ROW.type())
                 .filter(type -> type.kind() == id.kind() && value.version() != StateValue.TEXT_VERSION)
@@ -447,8 +440,7 @@ final class MqttFixture implements AutoCloseable {
     }
 
     private static <V> String text(StateType<V> type, StateId id, StateValue value) {
-        return type.encode(value.decode(new StateKey<>(type, id)), FeatureLevel.V0_1)
-                .text();
+        return type.format(value.decode(new StateKey<>(type, id)));
     }
 
     /** Returns the keys that the rows of MQTT's state have at feature level 2. */

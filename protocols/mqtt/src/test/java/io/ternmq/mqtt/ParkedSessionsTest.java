@@ -13,7 +13,6 @@ import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.pubsub.HomeRows;
-import io.ternmq.pubsub.PagedMap;
 import io.ternmq.pubsub.QueuedTopics;
 import io.ternmq.pubsub.TopicRules;
 import io.ternmq.shard.catalog.Permission;
@@ -27,8 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.eclipse.paho.mqttv5.common.MqttException;
@@ -376,32 +373,5 @@ class ParkedSessionsTest {
         publish("value/0", "value/5100", "value/1000", "value/9999", "one/more");
 
         assertThat(resume("home")).containsExactly("value/0", "value/1000", "value/9999", "one/more");
-    }
-
-    @Test
-    void nothingIsPagedUntilAllNodesCanReadPages() throws Exception {
-        var isUpgraded = new AtomicBoolean();
-        var checkCount = new AtomicInteger();
-        server.upgradeCheck = () -> {
-            checkCount.incrementAndGet();
-            return isUpgraded.get() ? null : "b:1 runs an earlier version";
-        };
-        server.restart();
-        try (var client = persistent("device")) {
-            client.client.publish("state", new byte[1], 1, true);
-        }
-        WireScene.until(() -> {
-            server.clock.advance(500);
-            return checkCount.get() >= 2;
-        });
-        assertThat(server.stored(PagedMap.TOPIC)).isEqualTo(-1);
-        assertThat(server.row("retained-paged")).isEmpty();
-
-        isUpgraded.set(true);
-        WireScene.until(() -> {
-            server.clock.advance(500);
-            return server.session("device").isEmpty()
-                    && server.row("retained/state").isEmpty();
-        });
     }
 }

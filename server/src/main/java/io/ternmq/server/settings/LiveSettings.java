@@ -113,8 +113,7 @@ public final class LiveSettings {
 
     /** Loads the stored settings if this node's copy of the metadata shard is current. */
     public void refresh(ShardHandle metadata) {
-        // A leader of an older version cannot tell whether this node's copy is current, so assume that it is.
-        if (metadata.isCatalogCurrent() || metadata.isLeaderOutdated()) {
+        if (metadata.isCatalogCurrent()) {
             try {
                 load(metadata.catalog().table());
             } catch (RejectedException starting) {

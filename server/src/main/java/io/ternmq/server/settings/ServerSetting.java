@@ -53,8 +53,8 @@ public final class ServerSetting {
             "feature.level",
             WholeNumber.of(FeatureLevel.OLDEST.number(), FeatureLevel.NEWEST.number()),
             Integer.toString(FeatureLevel.NEWEST.number()),
-            "Feature level of a new server or cluster. Version 0.4 can open level 5, 0.3 level 4, 0.2 level 3, "
-                    + "and 0.1 level 2. Existing data keeps its level until 'tern upgrade finalize'.");
+            "Feature level of a new server or cluster. Version 0.5 can open level 6, and a lower number counts as 6. "
+                    + "Existing data keeps its level, or gets level 6, until 'tern upgrade finalize'.");
 
     public static final Setting<String> STORE_URL = define(
             "store.url",

@@ -40,8 +40,8 @@ final class MetadataHolds implements LongFunction<HeldTopics> {
 
     /** @param copyTopics copies the settings of the topics from this node's replica of the metadata shard */
     synchronized void update(Runnable copyTopics) {
-        // Checked first, so that everything below reads the current state. A leader of version 0.1 cannot confirm it.
-        boolean isCurrent = metadata.hasCaughtUp() || metadata.isLeaderOutdated();
+        // Checked first, so that everything below reads the current state.
+        boolean isCurrent = metadata.hasCaughtUp();
         copyTopics.run();
         if (isCurrent) {
             settings.refresh(metadata);

@@ -22,7 +22,6 @@ import io.ternmq.protocol.limit.MemoryBudget;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.protocol.net.NioListener;
 import io.ternmq.protocol.upgrade.FeatureLevel;
-import io.ternmq.pubsub.UpgradeCheck;
 import io.ternmq.server.diagnostics.NodeInspector;
 import io.ternmq.server.settings.LiveSettings;
 import io.ternmq.server.settings.NodePlan;
@@ -33,10 +32,13 @@ import io.ternmq.web.Bcrypt;
 import java.util.List;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The threads, memory and services that the shards of a node share. */
 public final class NodeRuntime implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
+
     /** The maximum number of event loops. It is limited because each loop has its own arena of direct memory. */
     private static final int LOOPS_MAX = 16;
 
@@ -51,13 +53,11 @@ public final class NodeRuntime implements AutoCloseable {
     private final RpcServer rpc;
     private final NodeInspector inspector;
 
-    /** @param upgradeCheck null without a cluster */
     public NodeRuntime(
             NodePlan plan,
             LiveSettings settings,
             ShardRouter router,
             SecretKeys keys,
-            @Nullable UpgradeCheck upgradeCheck,
             EpochClock clock,
             NanoClock nanoClock) {
         this.plan = plan;
@@ -73,11 +73,7 @@ public final class NodeRuntime implements AutoCloseable {
         this.loops = openLoops(loopCount);
 
         this.services = new NodeServices(
-                new Node(router, authentication, budget.openForNode(clock), readers, clock),
-                plan,
-                settings,
-                upgradeCheck,
-                nanoClock);
+                new Node(router, authentication, budget.openForNode(clock), readers, clock), plan, settings, nanoClock);
         this.inspector = NodeInspector.ofServer(settings, clock, nanoClock);
         services.problems().watchFiles(inspector::problems);
         services.node().problems().watch(settings::problems);
@@ -128,7 +124,14 @@ public final class NodeRuntime implements AutoCloseable {
         LiveSettings settings = services.settings();
         if (number == 0) {
             settings.load(log.table());
-            return settings.limits().shard().withMemory(budget);
+            ShardSettings first = settings.limits().shard();
+            if (log.log().endPosition() == 0 && !first.initialLevel().isAtLeast(FeatureLevel.OLDEST_SERVED)) {
+                LOG.warn(
+                        "feature.level is {}, but this version writes at least level {}, which versions before 0.5 cannot open",
+                        first.initialLevel().number(),
+                        FeatureLevel.OLDEST_SERVED.number());
+            }
+            return first.withMemory(budget);
         }
         settings.refresh(node().router().metadata());
         return settings.limits().shard().withMemory(budget).withInitialLevel(firstShardLevel);

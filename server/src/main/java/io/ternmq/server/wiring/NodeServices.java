@@ -41,7 +41,6 @@ import io.ternmq.node.quota.QuotaExchange;
 import io.ternmq.protocol.net.EventLoops;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.pubsub.PubSub;
-import io.ternmq.pubsub.UpgradeCheck;
 import io.ternmq.schedule.ScheduleService;
 import io.ternmq.server.oidc.OidcProvider;
 import io.ternmq.server.oidc.OidcSettings;
@@ -66,7 +65,6 @@ public final class NodeServices implements AutoCloseable {
     private final NodeAdmin admin;
     private final ListenerDirectory listeners;
     private final LiveSettings settings;
-    private final @Nullable UpgradeCheck upgradeCheck;
     private final @Nullable OidcProvider provider;
     private final @Nullable RegistryDecoder decoder;
     private final boolean hasMqtt;
@@ -81,12 +79,9 @@ public final class NodeServices implements AutoCloseable {
     private volatile @Nullable LeaderlessAlerts leaderlessAlerts;
     private volatile boolean isMonitored = true;
 
-    /** @param upgradeCheck null without a cluster */
-    NodeServices(
-            Node node, NodePlan plan, LiveSettings settings, @Nullable UpgradeCheck upgradeCheck, NanoClock nanoClock) {
+    NodeServices(Node node, NodePlan plan, LiveSettings settings, NanoClock nanoClock) {
         this.node = node;
         this.hasMqtt = plan.firstShard().mqtt() != null;
-        this.upgradeCheck = upgradeCheck;
         node.setProxyProtocol(plan.proxyProtocol(node::timeMs));
         this.messaging = new Messaging(node);
         Messaging.register(node);
@@ -118,8 +113,7 @@ public final class NodeServices implements AutoCloseable {
         OidcSettings oidc = plan.logins().oidc();
         this.provider = oidc == null ? null : new OidcProvider(oidc, node.clock());
         if (provider != null) {
-            node.authentication()
-                    .trust(provider, () -> node.router().metadata().catalog().featureLevel());
+            node.authentication().trust(provider);
             node.problems().watch(provider::problems);
         }
         this.decoder = plan.schemas() == null
@@ -240,8 +234,7 @@ public final class NodeServices implements AutoCloseable {
 
     /** @param sharedPorts null without a cluster */
     MqttServer newMqtt(MqttSettings mqttSettings, @Nullable EventLoops sharedPorts) {
-        return new MqttServer(
-                mqttSettings, messaging, mqtt, upgradeCheck, sharedPorts == null ? null : sharedPorts.serverChannels());
+        return new MqttServer(mqttSettings, messaging, mqtt, sharedPorts == null ? null : sharedPorts.serverChannels());
     }
 
     Node node() {

@@ -90,6 +90,11 @@ public final class ShardEvents implements ShardListener {
     }
 
     @Override
+    public void migrating(String notice) {
+        LOG.warn("{}: {}", dataDirectory, notice);
+    }
+
+    @Override
     public void shardStopped(Throwable cause) {
         if (isExpectedEnd.test(cause)) {
             clusterListener.onLeaderChange();
@@ -178,14 +183,6 @@ public final class ShardEvents implements ShardListener {
                 "A request failed unexpectedly and was rejected; nothing was changed, and the server "
                         + "keeps running. Please report this.",
                 cause);
-    }
-
-    @Override
-    public void retentionPaused(long bytes) {
-        LOG.warn(
-                "The log exceeds its retention limits: most of the {} excess bytes are pending scheduled "
-                        + "messages, so no space is freed until more of them are delivered",
-                bytes);
     }
 
     @Override

@@ -44,7 +44,6 @@ class ClusterSoakTest {
                                 PAUSE,
                                 RESCUE,
                                 RAFT_LOG_CORRUPTION)
-                        .from(Release.V0_1)
                         .reaching(
                                 Goal.SEND_DURING_UPGRADE, Goal.FAILOVER, Goal.RECOVERED_OFFSET, Goal.DELAYED_DELIVERY),
                 once(
@@ -61,11 +60,7 @@ class ClusterSoakTest {
                                 Fault.POWER_LOSS,
                                 LOG_CORRUPTION,
                                 Fault.RESTORE)
-                        .from(Release.V0_2)
                         .reaching(Goal.FREED_MIDDLE_SEGMENT, Goal.SEND_DURING_UPGRADE),
-                once(Deployment.CLUSTER, List.of(Workload.KAFKA, Workload.DELAYS), UPGRADE)
-                        .from(Release.V0_3)
-                        .reaching(Goal.SEND_DURING_UPGRADE, Goal.RECOVERED_OFFSET, Goal.DELAYED_DELIVERY),
                 once(
                                 Deployment.CLUSTER,
                                 List.of(Workload.ORDERED),

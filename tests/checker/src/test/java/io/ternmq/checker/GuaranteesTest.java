@@ -53,10 +53,6 @@ class GuaranteesTest {
                 .flatMap(Scenario::goals)
                 .contains(Goal.values());
         assertThat(all)
-                .filteredOn(Scenario::upgrades)
-                .extracting(Scenario::release)
-                .contains(Release.values());
-        assertThat(all)
                 .allMatch(scenario -> new Options(List.of(scenario.toString().split(" ", -1)))
                         .scenario(scenario.target(), scenario.seed())
                         .equals(scenario));

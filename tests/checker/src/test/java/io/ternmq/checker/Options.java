@@ -27,7 +27,6 @@ final class Options {
             "--workloads",
             "--with",
             "--load",
-            "--release",
             "--jvm",
             "--goals",
             "--minutes",
@@ -115,7 +114,6 @@ final class Options {
                 faults(target, seed, workloads),
                 workloads,
                 number("--load").map(Long::intValue).orElse(Scenario.FULL_LOAD),
-                constant("--release", Release.values()).orElse(Release.LAST),
                 constant("--jvm", Jvm.values()).orElse(Jvm.LIGHT),
                 constants("--goals", Goal.values()));
     }

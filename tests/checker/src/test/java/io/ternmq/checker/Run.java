@@ -76,9 +76,7 @@ final class Run {
                 .filter(kind -> scenario.target().hasOutbox())
                 .map(kind -> new OutboxSite(testbed, kind, current, new OutboxSenders(output)));
         Version first = scenario.upgrades() ? Sandbox.released() : current;
-        // Earlier releases have no outbox.
-        boolean upgradesApplications =
-                outbox.isPresent() && scenario.upgrades() && scenario.release().compareTo(Release.V0_3) >= 0;
+        boolean upgradesApplications = outbox.isPresent() && scenario.upgrades();
         var random = new Random(Long.hashCode(scenario.seed() * 0x9E3779B97F4A7C15L));
         target = scenario.target()
                 .create(
@@ -150,9 +148,6 @@ final class Run {
     private Map<Rule, List<Violation>> play() {
         scenario.goals()
                 .forEach(goal -> recorder.record(Operation.of("run", Type.GOAL).key(goal.name())));
-        if (!scenario.upgrades() || scenario.release() != Release.V0_1) {
-            Phase.UPGRADED.begin(output);
-        }
         outbox.ifPresent(OutboxSite::start);
         target.start();
         if (!scenario.upgrades() && scenario.target().hasSecondApplication()) {
@@ -172,10 +167,6 @@ final class Run {
             Map<Rule, List<Violation>> violations = Rule.checkSafety(history);
             if (isStalled ? !violations.isEmpty() : !isAtMostLate(violations)) {
                 return violations;
-            }
-            if (!Phase.UPGRADED.hasBegun(output)) {
-                Phase.UPGRADED.begin(output);
-                awaitTransactions();
             }
             if (rounds.isEmpty() && !spare.isEmpty() && TransactionCoverage.lacksTransfers(history)) {
                 rounds.add(spare.remove(0));
@@ -218,12 +209,6 @@ final class Run {
         long startNanos = System.nanoTime();
         target.compareReplicas();
         Time.letPass(pause.minusNanos(System.nanoTime() - startNanos));
-    }
-
-    private void awaitTransactions() {
-        if (!Time.await(RECOVERY_TIMEOUT, POLL_INTERVAL, () -> TransactionCoverage.hasStarted(reader.read()))) {
-            throw new IllegalStateException("no transaction committed after the upgrade; see the applications' logs");
-        }
     }
 
     private void awaitWorkloads() {

@@ -3,6 +3,7 @@ package io.ternmq.checker;
 import io.ternmq.checker.testbed.Names;
 import io.ternmq.checker.testbed.Testbed;
 import io.ternmq.checker.testbed.Version;
+import io.ternmq.fixtures.LastRelease;
 import io.ternmq.fixtures.SearchPath;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -100,7 +101,7 @@ final class Sandbox {
             command.add(Names.jvmOption(scratch));
         }
         if (scenario.upgrades()) {
-            command.add("-Dternmq.released=" + prepare(scenario.release().build()));
+            command.add("-Dternmq.released=" + prepare(new Version(LastRelease.directory(), false)));
         }
         command.add("-Dternmq.dist.foreign=" + !current().isOnClassPath());
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Run.class.getName()));

@@ -25,7 +25,6 @@ import java.util.stream.Stream;
  * @param faults those to draw from; empty for all that apply, with an upgrade in every fourth seed
  * @param named the workloads; empty for the half that the seed draws
  * @param loadPercent scales the rate of every workload
- * @param release from which an upgrade starts
  * @param goals the states that the run must reach
  */
 record Scenario(
@@ -35,7 +34,6 @@ record Scenario(
         List<Fault> faults,
         List<Workload> named,
         int loadPercent,
-        Release release,
         Jvm jvm,
         List<Goal> goals) {
 
@@ -43,7 +41,7 @@ record Scenario(
     private static final int SPARE_ROUNDS = 3;
 
     Scenario(Deployment target, long seed, int rounds, List<Fault> faults, List<Workload> named) {
-        this(target, seed, rounds, faults, named, FULL_LOAD, Release.LAST, Jvm.LIGHT, List.of());
+        this(target, seed, rounds, faults, named, FULL_LOAD, Jvm.LIGHT, List.of());
     }
 
     /** Returns the shortest run in which all the faults occur, with the seed 1 or that of {@code -Dternmq.seed}. */
@@ -56,20 +54,16 @@ record Scenario(
                 .orElseThrow();
     }
 
-    Scenario from(Release first) {
-        return new Scenario(target, seed, rounds, faults, named, loadPercent, first, jvm, goals);
-    }
-
     Scenario on(Jvm options) {
-        return new Scenario(target, seed, rounds, faults, named, loadPercent, release, options, goals);
+        return new Scenario(target, seed, rounds, faults, named, loadPercent, options, goals);
     }
 
     Scenario withLoad(int percent) {
-        return new Scenario(target, seed, rounds, faults, named, percent, release, jvm, goals);
+        return new Scenario(target, seed, rounds, faults, named, percent, jvm, goals);
     }
 
     Scenario reaching(Goal... states) {
-        return new Scenario(target, seed, rounds, faults, named, loadPercent, release, jvm, List.of(states));
+        return new Scenario(target, seed, rounds, faults, named, loadPercent, jvm, List.of(states));
     }
 
     private Set<Workload> chosenWorkloads() {
@@ -174,7 +168,6 @@ record Scenario(
     public String toString() {
         return "--target " + text(target) + " --seed " + seed + " --rounds " + rounds
                 + (loadPercent == FULL_LOAD ? "" : " --load " + loadPercent)
-                + (release == Release.LAST ? "" : " --release " + release)
                 + (jvm == Jvm.LIGHT ? "" : " --jvm " + text(jvm)) + (goals.isEmpty() ? "" : " --goals " + text(goals))
                 + (faults.isEmpty() ? "" : " --faults " + text(faults))
                 + (named.isEmpty() ? "" : " --workloads " + text(named));

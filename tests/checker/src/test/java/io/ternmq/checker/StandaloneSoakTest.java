@@ -118,9 +118,6 @@ class StandaloneSoakTest {
                         .reaching(Goal.COORDINATOR_CRASH),
                 once(Deployment.OUTBOX, List.of(Workload.OUTBOX), KILL, CLIENT_KILL, POWER_LOSS, Fault.UPGRADE)
                         .reaching(Goal.COMMIT_WITHOUT_SERVER, Goal.SECOND_APPLICATION),
-                once(Deployment.OUTBOX, List.of(Workload.OUTBOX), Fault.UPGRADE)
-                        .from(Release.V0_3)
-                        .reaching(Goal.SEND_DURING_UPGRADE, Goal.SECOND_APPLICATION),
                 once(Deployment.OUTBOX_MYSQL, List.of(Workload.OUTBOX), ASYNCHRONOUS_FAILOVER)
                         .reaching(Goal.LOST_COMMITS, Goal.SECOND_APPLICATION),
                 once(Deployment.OUTBOX_MYSQL, List.of(Workload.OUTBOX), Fault.WRONG_SECRET, Fault.LONG_OUTAGE)

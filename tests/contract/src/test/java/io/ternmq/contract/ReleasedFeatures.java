@@ -132,12 +132,8 @@ record ReleasedFeatures(int port, int level, boolean hasCompaction, boolean hasP
         assertThat(values(read(consumer, "history", 1), 0)).containsExactly("first", "second", "third");
         Config history = settings(admin, "history");
         assertThat(history.get("cleanup.policy").value()).isEqualTo("compact");
-        try (TernMQ mq = open()) {
-            // Level 2 compacts after the server's retention time, which raising the level makes the topic's lag.
-            if (mq.admin().featureLevel() >= 3) {
-                assertThat(history.get("min.compaction.lag.ms").value()).isEqualTo("" + TEN_YEARS.toMillis());
-            }
-        }
+        // Level 2 compacted after the server's retention time, which the migration makes the topic's lag.
+        assertThat(history.get("min.compaction.lag.ms").value()).isEqualTo("" + TEN_YEARS.toMillis());
         if (hasCompaction) {
             assertThat(read(consumer, "addresses", 1))
                     .filteredOn(address -> address.value() != null) // the tombstone of "d" may have expired

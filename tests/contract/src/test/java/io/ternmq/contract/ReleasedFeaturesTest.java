@@ -12,6 +12,7 @@ import io.ternmq.backup.standby.Feed;
 import io.ternmq.backup.standby.Promotion;
 import io.ternmq.backup.standby.Standby;
 import io.ternmq.fixtures.SearchPath;
+import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.node.admin.local.StandbyLevel;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.server.ClusteredServer;
@@ -21,6 +22,9 @@ import io.ternmq.server.cli.InProcessTern;
 import io.ternmq.server.settings.EngineSettings;
 import io.ternmq.server.settings.ServerConfig;
 import io.ternmq.server.settings.SettingsReader;
+import io.ternmq.shard.Shard;
+import io.ternmq.shard.ShardListener;
+import io.ternmq.shard.ShardSettings;
 import io.ternmq.web.SecretKeyFile;
 import java.io.IOException;
 import java.io.StringReader;
@@ -182,6 +186,12 @@ class ReleasedFeaturesTest {
     private void assertRestores(ReleasedFeatures features, String backups) throws Exception {
         InProcessTern.run(List.of("backup", "verify", backups));
         InProcessTern.run(List.of("restore", backups, "--data", directory + "/restored"));
+        if (number("shards") > 1) { // as after a crash between the migrations of two shards
+            ShardSettings shard = EngineSettings.shard(settings("restored", 0));
+            var first = DiskDirectory.open(directory.resolve("restored/shard-0"));
+            Shard.open(shard, first, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE, ShardListener.NO_OP)
+                    .close();
+        }
         upgrade(features, () -> TernServer.start(settings("restored", 0))).close();
     }
 

@@ -228,14 +228,4 @@ class KafkaTransactionRecoveryTest {
             assertThat(consumer.committed(OFFSETS.keySet()).values()).allMatch(Objects::isNull);
         }
     }
-
-    @Test
-    void aProducerIsToldToFinalizeTheUpgrade() throws Exception {
-        start("feature.level=2");
-        try (Admin admin = Admin.create(settings());
-                var producer = producer()) {
-            assertThatThrownBy(producer::initTransactions).hasMessageContaining("tern upgrade finalize");
-            assertThat(admin.listTransactions().all().get()).isEmpty();
-        }
-    }
 }

@@ -120,14 +120,6 @@ final class MqttWebSocketTest {
                 Named.of("follower", port(nodes(false).get(0))));
     }
 
-    @Test
-    void theLeaderFindsThatAllNodesCanReadPages() {
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> nodes.stream()
-                        .filter(node -> node.node().router().metadata().local() != null)
-                        .anyMatch(leader -> leader.olderReplica() == null));
-    }
-
     @ParameterizedTest
     @MethodSource("ports")
     void theHandshakeSelectsTheSubprotocolMqtt(int port) throws Exception {

@@ -22,7 +22,7 @@ class ServerStateTest {
 
     private void start() {
         server = ServerFixture.start(
-                folder, "feature.level=2", "access=off", "grpc.enabled=false", "mqtt.enabled=false");
+                folder, "feature.level=6", "access=off", "grpc.enabled=false", "mqtt.enabled=false");
         api = new HttpApi(server.server().httpPorts().get(0), "");
     }
 
@@ -38,7 +38,7 @@ class ServerStateTest {
         write("gone");
         assertSurvivesARestart();
 
-        api.text("PUT", "cluster/upgrade", "{\"level\": 3}");
+        api.text("PUT", "cluster/upgrade", "{\"level\": 7}");
         write("new");
         for (String path : List.of("users", "schedules", "alerts/rules", "alerts/channels")) {
             api.text("DELETE", path + "/gone", "");

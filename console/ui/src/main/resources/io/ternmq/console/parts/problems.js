@@ -12,7 +12,7 @@ const SEVERITIES = { critical: [phrase('critical'), 'bad'], warning: [phrase('wa
 
 /** The page that helps with a kind of problem. */
 const PAGES = [
-  [/^(no-leader|node-|clock-skew|mixed-versions|older-node|zone-risk)/, phrase('View cluster'), 'cluster'],
+  [/^(no-leader|node-|clock-skew|mixed-versions|zone-risk)/, phrase('View cluster'), 'cluster'],
   [/backup/, phrase('View backups'), 'backups'],
   [/^(alerts-silenced|channel-failing)/, phrase('View alerts'), 'alerts'],
   [/transaction/, phrase('View transactions'), 'transactions'],

@@ -206,7 +206,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
             // The last lease holder keeps sending notifications, so that a database outage is reported too.
             LOG.warn("Failed to renew the lease for alerts: {}", unreachable.getMessage());
         }
-        services.alerts().evaluate(as(AdminCaller.OWNER), shard -> false);
+        services.alerts().evaluate(as(AdminCaller.OWNER));
         if (notifies) {
             services.alerts().sendNotifications();
         }

@@ -15,7 +15,6 @@ import io.ternmq.protocol.state.StateId;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.state.StateValue;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -120,7 +119,7 @@ final class DatabaseSettings implements SettingStore {
 
     /** A database has no feature level, so it keeps the forms that every released process reads. */
     private static <V> String text(StateKey<V> key, V value) {
-        return key.type().encode(value, FeatureLevel.OLDEST).text();
+        return key.type().format(value);
     }
 
     private static StateTable tableOf(Map<SettingKey, String> entries) {

@@ -8,10 +8,6 @@ import java.util.List;
 
 /** The encoded record in Base64. */
 public final class BackupSummaryText implements LegacyText<BackupAdmin.BackupSummary> {
-    @Override
-    public String format(BackupAdmin.BackupSummary value) {
-        return Base64.getEncoder().encodeToString(RecordCodec.encode(value));
-    }
 
     @Override
     public BackupAdmin.BackupSummary parse(List<String> names, String text) {

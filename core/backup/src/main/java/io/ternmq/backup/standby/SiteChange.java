@@ -13,7 +13,6 @@ import io.ternmq.backup.SiteState;
 import io.ternmq.backup.standby.StandbyDirectory.Phase;
 import io.ternmq.log.DataFormat;
 import io.ternmq.protocol.file.AtomicFile;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.OfflineSettings;
 import io.ternmq.shard.PartitionEpochs;
 import io.ternmq.shard.ShardLog;
@@ -180,9 +179,7 @@ record SiteChange(StandbyDirectory directory, Restore.LogOpener opener) {
                 }
                 restored.leaveSite();
             }
-            if (logs.get(0).featureLevel().has(Feature.STANDBY)) {
-                OfflineSettings.put(logs.get(0), SiteState.KEY, site);
-            }
+            OfflineSettings.put(logs.get(0), SiteState.KEY, site);
         }
         directory.enter(Phase.MOVING);
         directory.release();

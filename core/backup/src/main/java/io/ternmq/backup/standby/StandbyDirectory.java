@@ -8,7 +8,7 @@ import io.ternmq.backup.SiteState;
 import io.ternmq.log.DataFormat;
 import io.ternmq.protocol.file.AtomicFile;
 import io.ternmq.protocol.file.OwnerOnly;
-import io.ternmq.protocol.upgrade.Feature;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -106,7 +106,7 @@ public final class StandbyDirectory {
 
     /** Makes the directory a standby's, with the logs that it has. */
     void create() throws IOException {
-        DataFormat.raise(data, Feature.STANDBY.firstLevel());
+        DataFormat.raise(data, FeatureLevel.OLDEST_SERVED);
         state.setProperty("id", SiteState.newId());
         state.setProperty("copy", String.valueOf(newCopy().getFileName()));
         enter(Phase.ADOPTING);

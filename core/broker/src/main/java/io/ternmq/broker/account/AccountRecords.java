@@ -25,7 +25,6 @@ import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.state.StateType;
-import io.ternmq.protocol.upgrade.Feature;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -203,14 +202,16 @@ public final class AccountRecords {
                             ErrorCode.ILLEGAL, "user: " + prepared.name + " (expected: one that does not exist yet)");
         }
         String old = before == null ? null : before.sealedSecret();
-        boolean keepsOld = prepared.box != null && edit.featureLevel().has(Feature.SECRET_ROTATION);
         // Expires at time 0, so that a node whose clock is behind rejects it too.
-        return put(edit, prepared, before, old != null && keepsOld ? new Account.PreviousSecret(old, 0) : null);
+        return put(
+                edit,
+                prepared,
+                before,
+                old != null && prepared.box != null ? new Account.PreviousSecret(old, 0) : null);
     }
 
     /** Replaces a user's secret, and keeps the old one valid for the overlap. A repeat can only shorten the overlap. */
     public Account rotate(SettingStore.Edit edit, Prepared prepared, Duration overlap) {
-        edit.featureLevel().require(Feature.SECRET_ROTATION, "rotating a secret");
         Account before = requireExisting(edit, prepared.name);
         String old = before.sealedSecret();
         if (old == null) {
@@ -311,21 +312,18 @@ public final class AccountRecords {
 
     /** Adds or removes the operations of a Kafka ACL. */
     public Account changeAcl(SettingStore.Edit edit, String name, Acl change, boolean isAdded) {
-        edit.featureLevel().require(Feature.KAFKA_ACCESS, "changing an ACL");
         Account before = isAdded ? existingOrNew(edit, name) : requireExisting(edit, name);
         return store(edit, AclMapping.changed(before, change, isAdded));
     }
 
     /** Adds or removes the operations of a DENY rule. */
     public Account changeDenial(SettingStore.Edit edit, String name, Acl change, boolean isAdded) {
-        edit.featureLevel().require(Feature.ACL_RULES, "a DENY rule");
         Account before = isAdded ? existingOrNew(edit, name) : requireExisting(edit, name);
         return store(edit, AclMapping.changedDenials(before, change, isAdded));
     }
 
     public Account changeScram(
             SettingStore.Edit edit, String name, List<ScramKeys> added, List<Integer> removedHashBits) {
-        edit.featureLevel().require(Feature.KAFKA_ACCESS, "changing a SCRAM credential");
         Account before = existingOrNew(edit, name);
         if (before.sealedSecret() != null) {
             throw new RejectedException(
@@ -351,7 +349,6 @@ public final class AccountRecords {
     /** See {@link io.ternmq.admin.AccountAdmin#changeQuota}. Returns the new quota. */
     public Quota changeQuota(
             SettingStore.Edit edit, String name, Quota added, List<Quota.Kind> removed, boolean createsUser) {
-        edit.featureLevel().require(Feature.USER_QUOTAS, "setting a quota");
         if (!edit.table().contains(Authentication.HAS_USERS)) {
             throw new RejectedException(
                     ErrorCode.ILLEGAL, "users: none (expected: at least one, since a quota applies to users)");
@@ -387,7 +384,6 @@ public final class AccountRecords {
 
     private static void requireApplicable(SettingStore.Edit edit, Account user, Quota added) {
         if (Issuer.ofGroup(user.name()) != null && !added.equals(Quota.NONE)) {
-            edit.featureLevel().require(Feature.TEAM_QUOTAS, "a quota for a group of the identity provider");
             if (user.role() == Role.ADMIN) {
                 throw new RejectedException(
                         ErrorCode.ILLEGAL,
@@ -430,20 +426,9 @@ public final class AccountRecords {
     }
 
     private Account store(SettingStore.Edit edit, Account account) {
-        if (!UserNames.isPlain(account.name())) {
-            edit.featureLevel().require(Feature.ACL_RULES, "user: " + account.name());
-        }
-        if (UserNames.needsProviderNames(account.name())) {
-            edit.featureLevel().require(Feature.PROVIDER_NAMES, "user: " + account.name());
-        }
         if (account.name().equals(UserNames.EVERYONE)
                 && (account.role() != Role.APPLICATION || !account.enabled() || account.hasCredentials())) {
             throw everyoneHasOnlyRules();
-        }
-        for (Grant grant : account.grants()) {
-            if (AccountText.isUnknownToLevel2(grant)) {
-                edit.featureLevel().require(Feature.KAFKA_ACCESS, "grant: " + grant);
-            }
         }
         requireAdministrator(edit, account.name(), account);
         edit.requireSpace();

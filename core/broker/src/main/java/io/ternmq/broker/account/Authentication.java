@@ -7,7 +7,6 @@ import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.protocol.access.AccessRules;
 import io.ternmq.protocol.access.Authenticator;
 import io.ternmq.protocol.access.IdentityProvider;
-import io.ternmq.protocol.access.Issuer;
 import io.ternmq.protocol.access.PasswordHashing;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.Quotas;
@@ -22,8 +21,6 @@ import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.state.StateType;
 import io.ternmq.protocol.state.StateValue;
-import io.ternmq.protocol.upgrade.Feature;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -82,7 +79,6 @@ public final class Authentication implements Authenticator {
     private volatile @Nullable CertificateNames certificateNames;
 
     private volatile @Nullable IdentityProvider provider;
-    private volatile Supplier<FeatureLevel> featureLevel = () -> FeatureLevel.NEWEST;
     private volatile AccessMode mode = AccessMode.AUTO;
     private volatile SecretKeys keys = SecretKeys.NONE;
     private volatile PasswordHashing hashing = PasswordHashing.NONE;
@@ -145,8 +141,7 @@ public final class Authentication implements Authenticator {
     }
 
     /** Also accepts the provider's tokens. Call at startup, before the ports are opened. */
-    public void trust(IdentityProvider trusted, Supplier<FeatureLevel> level) {
-        featureLevel = level;
+    public void trust(IdentityProvider trusted) {
         provider = trusted;
     }
 
@@ -423,10 +418,6 @@ public final class Authentication implements Authenticator {
 
     @Override
     public Principal byClaims(IdentityProvider.Claims claims) {
-        featureLevel.get().require(Feature.PROVIDER_LOGIN, "a login through the identity provider");
-        if (claims.issuer() == Issuer.WORKLOAD) {
-            featureLevel.get().require(Feature.PROVIDER_NAMES, "a login through oidc.workload.issuer");
-        }
         return providerUsers.logIn(claims);
     }
 

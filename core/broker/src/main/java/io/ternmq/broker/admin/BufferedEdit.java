@@ -5,7 +5,6 @@ import io.ternmq.protocol.state.StateId;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +47,7 @@ final class BufferedEdit implements SettingStore.Edit {
 
     @Override
     public <V> void put(StateKey<V> key, V value) {
-        table.apply(key.id(), key.type().encode(value, FeatureLevel.NEWEST));
+        table.apply(key.id(), key.type().encode(value));
         writes.put(key.id(), () -> stored.put(key, value));
     }
 
@@ -56,11 +55,6 @@ final class BufferedEdit implements SettingStore.Edit {
     public void delete(StateKey<?> key) {
         table.apply(key.id(), null);
         writes.put(key.id(), () -> stored.delete(key));
-    }
-
-    @Override
-    public FeatureLevel featureLevel() {
-        return stored.featureLevel();
     }
 
     @Override

@@ -13,7 +13,6 @@ import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.shard.command.TopicChanges;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +76,6 @@ public final class Definitions implements DefinitionRules.Storage {
     @Override
     public void put(List<TopicDefinition> topics, List<GroupDefinition> groups) {
         if (!topics.isEmpty() || !groups.isEmpty()) {
-            shard.change(TopicChanges::beginUnifiedMapping);
             shard.change(decision -> put(decision, topics, groups));
         }
     }

@@ -4,7 +4,6 @@ import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateTable;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
@@ -75,11 +74,6 @@ public record LoggedSettings(ShardAccess shard) implements SettingStore {
         @Override
         public void delete(StateKey<?> key) {
             decision.delete(key);
-        }
-
-        @Override
-        public FeatureLevel featureLevel() {
-            return decision.featureLevel();
         }
 
         @Override

@@ -1,7 +1,6 @@
 package io.ternmq.broker.core;
 
 import io.ternmq.broker.member.ConsumerGroupView;
-import io.ternmq.protocol.legacy.LegacyNames;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.member.ConsumerKind;
@@ -101,7 +100,6 @@ public final class ConsumerRules {
         }
         try {
             GroupConfig created = GroupConfig.of(name);
-            LegacyNames.requireGroup(name, broker.catalog().featureLevel());
             broker.submitQuietly(
                     StateCommands.putGroupIfAbsent(created, Outcome.ignored()).ownedBy(owner.get()));
             return created;

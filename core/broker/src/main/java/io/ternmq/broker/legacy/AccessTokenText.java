@@ -1,7 +1,7 @@
 package io.ternmq.broker.legacy;
 
 import io.ternmq.broker.account.AccessToken;
-import io.ternmq.protocol.legacy.LegacyText;
+import io.ternmq.protocol.legacy.TextForm;
 import io.ternmq.protocol.message.MessageProperties;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -11,7 +11,7 @@ import java.util.Objects;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A token in the format of message properties. */
-public final class AccessTokenText implements LegacyText<AccessToken> {
+public final class AccessTokenText implements TextForm<AccessToken> {
     @Override
     public String format(AccessToken value) {
 

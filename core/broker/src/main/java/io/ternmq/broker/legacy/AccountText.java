@@ -4,7 +4,7 @@ import io.ternmq.admin.Grant;
 import io.ternmq.admin.Right;
 import io.ternmq.admin.Role;
 import io.ternmq.broker.account.Account;
-import io.ternmq.protocol.legacy.LegacyText;
+import io.ternmq.protocol.legacy.TextForm;
 import io.ternmq.protocol.message.MessageProperties;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** A user in the format of message properties. */
-public final class AccountText implements LegacyText<Account> {
+public final class AccountText implements TextForm<Account> {
     @Override
     public String format(Account value) {
 
@@ -49,7 +49,7 @@ public final class AccountText implements LegacyText<Account> {
         return new String(MessageProperties.format(fields), StandardCharsets.UTF_8);
     }
 
-    public static boolean isUnknownToLevel2(Grant grant) {
+    private static boolean isUnknownToLevel2(Grant grant) {
         return grant.kind() == Grant.Kind.TRANSACTION
                 || grant.rights().contains(Right.CREATE)
                 || grant.rights().contains(Right.VIEW);

@@ -3,24 +3,11 @@ package io.ternmq.broker.legacy;
 import io.ternmq.protocol.legacy.LegacyText;
 import io.ternmq.protocol.member.GroupState;
 import io.ternmq.shard.record.RecordInput;
-import io.ternmq.shard.record.RecordOutput;
 import java.util.Base64;
 import java.util.List;
 
 /** A group's fields in the encoding of control records, as Base64. */
 public final class GroupStateText implements LegacyText<GroupState> {
-    @Override
-    public String format(GroupState value) {
-        return Base64.getEncoder()
-                .encodeToString(new RecordOutput()
-                        .string(value.type().name())
-                        .string(value.phase().name())
-                        .intValue(value.epoch())
-                        .string(value.protocolType())
-                        .string(value.protocol())
-                        .string(value.leader())
-                        .toBytes());
-    }
 
     @Override
     public GroupState parse(List<String> names, String text) {

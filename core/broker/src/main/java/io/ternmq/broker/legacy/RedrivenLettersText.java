@@ -5,18 +5,9 @@ import io.ternmq.protocol.legacy.LegacyText;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** The floor, the fence and the single marks, as in {@code 7|6:4096|9:8192,12:9000}. A mark is offset and position. */
 public final class RedrivenLettersText implements LegacyText<RedrivenLetters> {
-    @Override
-    public String format(RedrivenLetters value) {
-        String fence = value.fenceOffset() < 0 ? "" : value.fenceOffset() + ":" + value.fencePosition();
-        return value.floor() + "|" + fence + "|"
-                + value.ahead().entrySet().stream()
-                        .map(mark -> mark.getKey() + ":" + mark.getValue())
-                        .collect(Collectors.joining(","));
-    }
 
     @Override
     public RedrivenLetters parse(List<String> names, String text) {

@@ -6,10 +6,6 @@ import java.util.List;
 
 /** {@code POP 2} or {@code PULL 0}. Clients of version 0.1 could store any text, which counts as the latter. */
 public final class RequestModeText implements LegacyText<RequestMode> {
-    @Override
-    public String format(RequestMode value) {
-        return (value.byLease() ? "POP " : "PULL ") + value.sharedCount();
-    }
 
     @Override
     public RequestMode parse(List<String> names, String text) {

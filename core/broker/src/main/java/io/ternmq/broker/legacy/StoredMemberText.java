@@ -4,32 +4,14 @@ import io.ternmq.broker.member.CoordinatedMember;
 import io.ternmq.broker.member.StoredMember;
 import io.ternmq.protocol.legacy.LegacyText;
 import io.ternmq.shard.record.RecordInput;
-import io.ternmq.shard.record.RecordOutput;
-import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /** A member's fields in the encoding of control records, as Base64. */
 public final class StoredMemberText implements LegacyText<StoredMember> {
-    @Override
-    public String format(StoredMember value) {
-        CoordinatedMember shown = value.shown();
-        var out = new RecordOutput();
-        out.string(shown.id()).string(shown.clientId()).string(shown.address()).longValue(shown.sinceMs());
-        out.intValue(shown.partitions().size());
-        new TreeMap<>(shown.partitions())
-                .forEach((topic, numbers) -> out.string(topic)
-                        .ints(numbers.stream().mapToInt(Integer::intValue).toArray()));
-        out.bool(value.instanceId() != null).string(Objects.requireNonNullElse(value.instanceId(), ""));
-        ByteBuffer row = ByteBuffer.allocate(out.length() + value.protocolState().length);
-        return Base64.getEncoder()
-                .encodeToString(
-                        row.put(out.toBytes()).put(value.protocolState()).array());
-    }
 
     @Override
     public StoredMember parse(List<String> names, String text) {

@@ -8,7 +8,6 @@ import io.ternmq.broker.admin.TopicSchedules;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.broker.send.ServerOrigin;
-import io.ternmq.protocol.legacy.LegacyNames;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
@@ -22,7 +21,6 @@ import io.ternmq.protocol.send.StoreOptions;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.state.StateType;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.schedule.Alarm;
 import io.ternmq.schedule.ScheduleDefinition;
 import io.ternmq.schedule.ScheduleProgress;
@@ -92,9 +90,6 @@ public final class ShardScheduleStore implements ScheduleStore {
     public void checkTopic(String topic) {
         try {
             Names.checkTopic(topic);
-            LegacyNames.requireTopic(topic, shard.catalog().featureLevel());
-        } catch (RejectedException tooLong) {
-            throw tooLong.toAdminException();
         } catch (IllegalArgumentException invalid) {
             throw AdminException.invalid(String.valueOf(invalid.getMessage()));
         }
@@ -147,7 +142,7 @@ public final class ShardScheduleStore implements ScheduleStore {
             decision.put(PROGRESS.key(name), schedule.progress());
             if (payer.isEmpty()) {
                 decision.delete(PAYERS.key(name));
-            } else if (decision.featureLevel().has(Feature.PAYERS)) {
+            } else {
                 decision.put(PAYERS.key(name), payer);
             }
         });

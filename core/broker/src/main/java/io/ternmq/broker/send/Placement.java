@@ -14,7 +14,6 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.JobRequest;
 import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.protocol.send.SendTarget;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Destination;
 import io.ternmq.shard.catalog.Topic;
@@ -118,10 +117,9 @@ final class Placement {
         return write(request, writer, topic, queueId).withPayer(hasPayer);
     }
 
-    private boolean isRepeatable(RecordWriter writer) {
+    private static boolean isRepeatable(RecordWriter writer) {
         return writer.properties().isTimed()
-                && !writer.options().call().requestId().isEmpty()
-                && shard.featureLevel().has(Feature.SEND_OPTIONS);
+                && !writer.options().call().requestId().isEmpty();
     }
 
     /** Returns 0 unless a cancellation must find this message as a {@link SendAttempt}. */
@@ -423,9 +421,7 @@ final class Placement {
      * rescheduled message keeps its payer.
      */
     private Map<String, String> makeWait(Request request, RecordWriter writer, Consumer<Map<String, String>> change) {
-        UserQuota quota = shard.featureLevel().has(Feature.PAYERS)
-                ? quotas.apply(request.client().payer())
-                : null;
+        UserQuota quota = quotas.apply(request.client().payer());
         String topic = request.topic().name();
         Payer payer = quota != null && request.client().paysFor(topic) ? quota.payer(topic) : null;
         return writer.change(

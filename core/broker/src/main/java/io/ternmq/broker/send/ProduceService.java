@@ -32,8 +32,6 @@ import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.protocol.send.SendOptions;
 import io.ternmq.protocol.send.SendTarget;
 import io.ternmq.protocol.send.StoredMessages;
-import io.ternmq.protocol.upgrade.Feature;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Permission;
@@ -161,7 +159,7 @@ public final class ProduceService {
             JobRequest job = produceRequest.options().call().job();
             if (job != null) {
                 client.principal().requireSend(produceRequest.topic());
-                JobRequest.requireSupported(produceRequest.topic(), shard.featureLevel());
+                JobRequest.requireSupported(produceRequest.topic());
                 if (job.isCancel()) {
                     cancelJob(client, produceRequest, answer);
                     return;
@@ -348,7 +346,7 @@ public final class ProduceService {
     }
 
     private RecordWriter writer() {
-        return writers.get().at(shard.featureLevel(), shard.limits().bodyBytesMax());
+        return writers.get().at(shard.limits().bodyBytesMax());
     }
 
     private @Nullable Topic topic(String name) {
@@ -448,14 +446,12 @@ public final class ProduceService {
     private int destination(ProduceRequest produceRequest, Topic topic, RecordWriter writer, long nowMs) {
         Map<String, String> properties = writer.propertiesMap();
         Topic routing = shard.catalog().topic(ForwardQueues.routingTopic(topic.name(), properties::get));
-        FeatureLevel level = shard.catalog().featureLevel();
         boolean stays = writer.delayLevel() > 0
                 || writer.properties().isTransactional()
                 || (writer.properties().isTimed() && placement.dueMs(writer, nowMs) > nowMs)
                 || (Names.isRetryTopic(topic.name()) && routing != null && routing.writeQueues() > 0);
-        int destination = stays ? -1 : ForwardQueues.destination(properties, routing, level);
+        int destination = stays ? -1 : ForwardQueues.destination(properties, routing);
         if (destination < 0 && isOutsidePartitionMap.test(topic.name())) {
-            level.require(Feature.FORWARDING, "a send to '" + topic.name() + "' from a shard without its partitions");
             requirePartitions(produceRequest, topic);
         }
         return destination;
@@ -498,17 +494,15 @@ public final class ProduceService {
     private boolean staysWhole(ProduceRequest request, ProducedBatch batch, Topic topic) {
         int queueId = request.target().queueId();
         BatchSummary summary = batch.summary();
-        FeatureLevel level = shard.featureLevel();
         long nowMs = shard.timeMs();
-        return level.has(Feature.STORED_BATCHES)
-                && batch.isStorableWhole(shard.limits().recordBytesMax())
+        return batch.isStorableWhole(shard.limits().recordBytesMax())
                 && (isAppend(request) || topic.sendRules().sizeProblem(summary.largestBytes()) == null)
                 && queueId >= 0
                 && queueId < topic.partitionCount()
                 && !isDeduplicated(request, topic)
                 && !topic.isPrioritized()
                 && !Names.isInternalTopic(topic.name())
-                && (!topic.isCompacted() || (topic.isCleaned(level) && summary.isKeyed()))
+                && (!topic.isCompacted() || (topic.isCleaned() && summary.isKeyed()))
                 && topic.sendRules().timestampProblem(summary.minTimestampMs(), nowMs) == null
                 && topic.sendRules().timestampProblem(summary.maxTimestampMs(), nowMs) == null;
     }
@@ -544,8 +538,7 @@ public final class ProduceService {
         long[] sendHashes = new long[shard.retriedSends() == null || isAppend(produceRequest) ? 0 : count];
         UnsafeBuffer records = new UnsafeBuffer(0, 0);
         answer.allocate(records, (int) expectedBytes);
-        boolean usesIdRanges = shard.featureLevel().has(Feature.DELTAS);
-        boolean ordersByKey = isAppend(produceRequest) && shard.featureLevel().has(Feature.STORED_BATCHES);
+        boolean ordersByKey = isAppend(produceRequest);
         int[] queueIds = target instanceof SendTarget.QueuePerMessage each ? each.queueIds() : null;
         Request request = null;
         PlaceTimers timers = null;
@@ -596,7 +589,7 @@ public final class ProduceService {
                 answer.allocate(records, Math.max(end + length, 2 * records.capacity()));
             }
             messages[i] = isSimilar
-                    ? writer.writeSimilar(records, end, length, usesIdRanges)
+                    ? writer.writeSimilar(records, end, length)
                     : writer.writeAsTemplate(records, end, length);
             if (ids.length > 0) {
                 ids[i] = writer.messageId();

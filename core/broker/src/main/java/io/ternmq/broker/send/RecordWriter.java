@@ -20,8 +20,6 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.protocol.send.SendTarget;
 import io.ternmq.protocol.send.StoreOptions;
-import io.ternmq.protocol.upgrade.Feature;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.EncodedMessage;
@@ -61,13 +59,11 @@ final class RecordWriter {
     private boolean allowsWide;
     private boolean isAppend;
 
-    private FeatureLevel level = FeatureLevel.OLDEST;
     private int bodyBytesMax;
 
     /** Call for each request. A writer must not refer to its shard, because its thread may outlive that. */
-    RecordWriter at(FeatureLevel shardLevel, int shardBodyBytesMax) {
+    RecordWriter at(int shardBodyBytesMax) {
         bodyBytesMax = shardBodyBytesMax;
-        level = shardLevel;
         return this;
     }
 
@@ -86,7 +82,7 @@ final class RecordWriter {
 
     void begin(ProduceRequest produceRequest, String sentTo) {
         topic = sentTo;
-        allowsWide = produceRequest.options().allowsWide() && level.has(Feature.WIDE_RECORDS);
+        allowsWide = produceRequest.options().allowsWide();
         options = produceRequest.options();
         isAppend = produceRequest.target() instanceof SendTarget.Append;
         if (template != null) {
@@ -113,11 +109,10 @@ final class RecordWriter {
             return; // the encoder rejects it
         }
         if (fields.bodyLength() > bodyBytesMax) {
-            String remedy = level.has(Feature.LARGE_MESSAGES) ? "" : ", which needs 'tern upgrade finalize'";
             throw new RejectedException(
                     ErrorCode.TOO_LARGE,
                     "body: " + fields.bodyLength() + " bytes (expected: at most " + bodyBytesMax
-                            + "; raise the server's kafka.message-size-max" + remedy + ")");
+                            + "; raise the server's kafka.message-size-max)");
         }
         fields.allowLargeBody();
     }
@@ -125,15 +120,8 @@ final class RecordWriter {
     private void checkWide() {
         try {
             WideRecords.check(fields);
-            level.require(
-                    Feature.WIDE_RECORDS,
-                    "a message with " + fields.propertiesBytes().capacity()
-                            + " bytes of keys and headers (over " + MessageRecordLayout.PROPERTIES_BYTES_MAX
-                            + ")");
         } catch (MalformedMessageException e) {
             throw new RejectedException(ErrorCode.TOO_LARGE, String.valueOf(e.getMessage()));
-        } catch (RejectedException e) {
-            throw new RejectedException(ErrorCode.TOO_LARGE, e.detail());
         }
     }
 
@@ -181,14 +169,11 @@ final class RecordWriter {
         return template == null ? 0 : template.measure(fields);
     }
 
-    /**
-     * @param length the result of {@link #measureSimilar}
-     * @param usesIdRanges whether consecutive ids may share an entry in the key index
-     */
-    EncodedMessage writeSimilar(UnsafeBuffer view, int at, int length, boolean usesIdRanges) {
+    /** @param length the result of {@link #measureSimilar} */
+    EncodedMessage writeSimilar(UnsafeBuffer view, int at, int length) {
         RecordTemplate earlier = Objects.requireNonNull(template);
         earlier.encode(fields, view, at, length);
-        if (usesIdRanges && earlier.isInIdRange()) {
+        if (earlier.isInIdRange()) {
             if (idRange == null) {
                 idRange = new long[] {earlier.idRangeHash(properties.topicSeed())};
             }
@@ -233,7 +218,6 @@ final class RecordWriter {
     }
 
     private void markExpiring() {
-        level.require(Feature.MESSAGE_EXPIRY, "a message with an expiry time");
         MessageExpiry.check(property(PropertyNames.EXPIRES_AT_MS));
         fields.sysFlag(fields.sysFlag() | SysFlag.EXPIRES);
     }

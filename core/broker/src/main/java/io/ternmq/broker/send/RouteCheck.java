@@ -7,13 +7,11 @@ import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.SendTarget;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
-import io.ternmq.shard.legacy.ReplicaVersions;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -98,13 +96,12 @@ final class RouteCheck {
 
     /**
      * Returns whether this shard is new in a cluster that has taken over a server, whose topics get their fences only
-     * with the shard count. A cluster of an earlier version has no count either, and must not wait for one.
+     * with the shard count.
      */
     private boolean isSpreading(Catalog metadata, Topic shared) {
         return !metadata.equals(catalog)
                 && metadata.shardCount() == 0
                 && isReplicated
-                && ReplicaVersions.levelOf(catalog).has(Feature.PARTITION_FENCES)
                 && shared.partitioning().isUnified();
     }
 

@@ -16,12 +16,10 @@ import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateTable;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 class AclMappingTest {
@@ -65,34 +63,6 @@ class AclMappingTest {
         assertThat(ids.stream().filter(user::mayViewTransactionalId)).containsExactly("pay.1", "seen");
     }
 
-    @Test
-    void nothingThatLevel2LacksIsStoredBeforeFinalizing() {
-        var edit = new EditAtLevel(new StateTable(), 1, FeatureLevel.V0_1);
-        edit.put(AccountRecords.USERS.key("ann"), account());
-        AccountRecords records = new Authentication(edit::table, edit::nowMs).records();
-        List<ThrowingCallable> changes = List.of(
-                () -> records.grant(edit, "ann", List.of(Grant.parse("transaction:a=send"))),
-                () -> records.grant(edit, "ann", List.of(Grant.parse("topic:a=create"))),
-                () -> records.grant(edit, "ann", List.of(Grant.parse("group:a=view"))),
-                () -> records.changeAcl(edit, "ann", new Acl(null, Set.of(AclOperation.IDEMPOTENT_WRITE)), true),
-                () -> records.changeScram(edit, "ann", List.of(), List.of(256)));
-
-        assertThat(changes).allSatisfy(change -> assertThatThrownBy(change).hasMessageContaining("feature level 3"));
-    }
-
-    @Test
-    void nothingThatVersion03WouldIgnoreIsStoredBeforeFinalizing() {
-        var edit = new EditAtLevel(new StateTable(), 1, FeatureLevel.V0_3);
-        AccountRecords records = new Authentication(edit::table, edit::nowMs).records();
-        var acl = new Acl(Grant.Resource.parse("topic:a"), Set.of(AclOperation.READ));
-        List<ThrowingCallable> changes = List.of(
-                () -> records.changeDenial(edit, "ann", acl, true),
-                () -> records.changeAcl(edit, "*", acl, true),
-                () -> records.changeAcl(edit, "CN=ann", acl, true));
-
-        assertThat(changes).allSatisfy(change -> assertThatThrownBy(change).hasMessageContaining("feature level 5"));
-    }
-
     private static Account denied(Account account, String resource, AclOperation operation) {
         return AclMapping.changedDenials(account, new Acl(Grant.Resource.parse(resource), Set.of(operation)), true);
     }
@@ -132,7 +102,7 @@ class AclMappingTest {
 
     @Test
     void theRulesForEveryUserReachProviderUsersButAdmitNobody() {
-        var edit = new EditAtLevel(new StateTable(), 1, FeatureLevel.NEWEST);
+        var edit = new TableEdit(new StateTable(), 1);
         edit.put(Authentication.HAS_USERS, true);
         var authentication = new Authentication(edit::table, edit::nowMs);
         AccountRecords records = authentication.records();
@@ -155,7 +125,7 @@ class AclMappingTest {
 
     @Test
     void aDenyRuleForABareSubjectAppliesToItsTokenButAGrantDoesNot() {
-        var edit = new EditAtLevel(new StateTable(), 1, FeatureLevel.NEWEST);
+        var edit = new TableEdit(new StateTable(), 1);
         edit.put(Authentication.HAS_USERS, true);
         var authentication = new Authentication(edit::table, edit::nowMs);
         AccountRecords records = authentication.records();
@@ -172,7 +142,7 @@ class AclMappingTest {
 
     @Test
     void aSignInThroughTheProviderLosesItsRightsWhenItsSessionEnds() {
-        var edit = new EditAtLevel(new StateTable(), 5, FeatureLevel.NEWEST);
+        var edit = new TableEdit(new StateTable(), 5);
         edit.put(Authentication.HAS_USERS, true);
         edit.put(AccountRecords.USERS.key("oidc:ada"), Account.empty("oidc:ada", 1));
         var authentication = new Authentication(edit::table, edit::nowMs);
@@ -184,27 +154,10 @@ class AclMappingTest {
                 .containsExactly(false, true);
     }
 
-    @Test
-    void subgroupsAndWorkloadsWaitUntilEveryNodeKnowsThem() {
-        var edit = new EditAtLevel(new StateTable(), 1, FeatureLevel.V0_4);
-        var authentication = new Authentication(edit::table, edit::nowMs);
-        AccountRecords records = authentication.records();
-        authentication.trust(null, edit::featureLevel);
-        var change = new AccountChange(null, null, null, null, null);
-
-        for (String name : List.of("oidc-group:teams/shop", "oidc-workload:a|b")) {
-            assertThatThrownBy(() -> records.put(edit, records.prepare(name, change), true, true))
-                    .hasMessageContainingAll(name, "upgrade finalize");
-        }
-        assertThatThrownBy(
-                        () -> authentication.byClaims(new IdentityProvider.Claims(Issuer.WORKLOAD, "a", List.of(), 2)))
-                .hasMessageContaining("upgrade finalize");
-    }
-
-    private record EditAtLevel(StateTable table, long nowMs, FeatureLevel featureLevel) implements SettingStore.Edit {
+    private record TableEdit(StateTable table, long nowMs) implements SettingStore.Edit {
         @Override
         public <V> void put(StateKey<V> key, V value) {
-            table.apply(key.id(), key.type().encode(value, featureLevel()));
+            table.apply(key.id(), key.type().encode(value));
         }
 
         @Override

@@ -20,7 +20,7 @@ import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateTable;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.state.StateValue;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -41,7 +41,7 @@ class ExpiredSecretTest {
     private static final String NEW = "the-new-secret";
 
     private final TurnedClock clock = new TurnedClock(1_000_000);
-    private final Edit edit = new Edit(new StateTable(), 1, FeatureLevel.V0_2);
+    private final Edit edit = new Edit(new StateTable(), 1, false);
     private final Authentication authentication = new Authentication(edit::table, clock);
 
     enum Mechanism {
@@ -173,7 +173,7 @@ class ExpiredSecretTest {
     @ParameterizedTest
     @ValueSource(strings = {"shop", TokenView.SETUP_USER})
     void signedOutSessionsStayEndedOnEveryNodeInABoundedNumberOfRows(String owner) {
-        var asText = new Edit(edit.table(), 1, FeatureLevel.V0_1);
+        var asText = new Edit(edit.table(), 1, true);
         List<ForwardedLogin> ended = new ArrayList<>();
         for (int i = 1; i <= 3 * Revocations.SESSIONS_OF_OWNER_MAX; i++) {
             Principal login =
@@ -188,14 +188,6 @@ class ExpiredSecretTest {
             assertThat(edit.table().count(AccountRecords.TOKENS))
                     .isLessThanOrEqualTo(Revocations.SESSIONS_OF_OWNER_MAX + 1);
         }
-    }
-
-    @Test
-    void noOldSecretIsKeptBeforeFinalizing() {
-        var early = new Edit(edit.table(), 1, FeatureLevel.V0_1);
-
-        assertThat(authentication.records().put(early, secret(NEW), false, true).previous())
-                .isNull();
     }
 
     private void assertOldSecretBlocksNothing(Mechanism mechanism) throws GeneralSecurityException {
@@ -256,10 +248,14 @@ class ExpiredSecretTest {
         }
     }
 
-    private record Edit(StateTable table, long nowMs, FeatureLevel featureLevel) implements SettingStore.Edit {
+    private record Edit(StateTable table, long nowMs, boolean isText) implements SettingStore.Edit {
         @Override
         public <V> void put(StateKey<V> key, V value) {
-            table.apply(key.id(), key.type().encode(value, featureLevel));
+            table.apply(
+                    key.id(),
+                    isText
+                            ? StateValue.ofText(key.type().format(value))
+                            : key.type().encode(value));
         }
 
         @Override

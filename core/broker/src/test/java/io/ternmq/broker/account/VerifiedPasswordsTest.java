@@ -7,7 +7,6 @@ import io.ternmq.admin.Role;
 import io.ternmq.protocol.access.PasswordHashing;
 import io.ternmq.protocol.access.SecretKeys;
 import io.ternmq.protocol.state.StateTable;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -62,7 +61,7 @@ class VerifiedPasswordsTest implements PasswordHashing {
 
     private String store(String password) {
         var account = new Account("device", Role.APPLICATION, true, hash(password), null, List.of(), 1, 0, null);
-        table.apply(AccountRecords.USERS.key("device").id(), AccountRecords.USERS.encode(account, FeatureLevel.V0_2));
+        table.apply(AccountRecords.USERS.key("device").id(), AccountRecords.USERS.encode(account));
         return hash(password);
     }
 

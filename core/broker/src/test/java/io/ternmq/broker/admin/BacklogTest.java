@@ -2,7 +2,6 @@ package io.ternmq.broker.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.concurrent.EpochClock;
@@ -15,7 +14,7 @@ class BacklogTest {
         var passedMs = new AtomicLong();
         var stallMs = new AtomicLong();
         EpochClock clock = () -> System.currentTimeMillis() + passedMs.addAndGet(stallMs.get());
-        try (var shard = new OpenShard(folder, 0, FeatureLevel.NEWEST, clock)) {
+        try (var shard = new OpenShard(folder, 0, clock)) {
             var backlog = new Backlog(new ShardAccess(shard.broker()));
             stallMs.set(10_000);
             Backlog.Snapshot stalled = backlog.recent();

@@ -9,7 +9,6 @@ import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardSettings;
@@ -31,7 +30,6 @@ import org.agrona.concurrent.SystemNanoClock;
 final class OpenShard implements MetadataShardView, AutoCloseable {
     private final Path folder;
     private final int number;
-    private final FeatureLevel level;
     private final EpochClock clock;
     private List<OpenShard> peers = List.of();
     private Shard shard;
@@ -39,16 +37,11 @@ final class OpenShard implements MetadataShardView, AutoCloseable {
     private AdminExecutor adminExecutor;
 
     OpenShard(Path folder, int number) {
-        this(folder, number, FeatureLevel.NEWEST);
+        this(folder, number, SystemEpochClock.INSTANCE);
     }
 
-    OpenShard(Path folder, int number, FeatureLevel level) {
-        this(folder, number, level, SystemEpochClock.INSTANCE);
-    }
-
-    OpenShard(Path folder, int number, FeatureLevel level, EpochClock clock) {
+    OpenShard(Path folder, int number, EpochClock clock) {
         this.clock = clock;
-        this.level = level;
         this.folder = folder;
         this.number = number;
         open();
@@ -68,8 +61,7 @@ final class OpenShard implements MetadataShardView, AutoCloseable {
         CommittedReplies replies = new CommittedReplies();
         try {
             shard = Shard.open(
-                    ShardSettings.of(LogSettings.defaults().withSizes(1 << 20, 16_384, 4_096), Flush.ASYNC)
-                            .withInitialLevel(level),
+                    ShardSettings.of(LogSettings.defaults().withSizes(1 << 20, 16_384, 4_096), Flush.ASYNC),
                     DiskDirectory.open(folder),
                     clock,
                     SystemNanoClock.INSTANCE,

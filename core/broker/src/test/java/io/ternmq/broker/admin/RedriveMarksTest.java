@@ -17,7 +17,7 @@ class RedriveMarksTest {
         marks.markRedriven(4, 400);
         marks.markRedriven(5, 500);
         assertThat(marks.floor()).isEqualTo(6);
-        assertThat(new RedrivenLettersText().format(marks.stored())).isEqualTo("6|5:500|");
+        assertThat(marks.stored()).isEqualTo(parse("6|5:500|").stored());
         assertThat(marks.isRedriven(5, 500)).isTrue();
         assertThat(marks.isRedriven(6, 600)).isFalse();
     }
@@ -27,19 +27,19 @@ class RedriveMarksTest {
         RedriveMarks marks = parse("");
         marks.markRedriven(2, 200);
         marks.markRedriven(7, 700);
-        assertThat(new RedrivenLettersText().format(marks.stored())).isEqualTo("0||2:200,7:700");
+        assertThat(marks.stored()).isEqualTo(parse("0||2:200,7:700").stored());
         marks.markRedriven(0, 0);
         marks.markRedriven(1, 100);
         assertThat(marks.floor()).isEqualTo(2);
         assertThat(marks.isRedriven(2, 200)).isTrue();
         marks.markRedriven(2, 200);
-        assertThat(new RedrivenLettersText().format(marks.stored())).isEqualTo("3|2:200|7:700");
+        assertThat(marks.stored()).isEqualTo(parse("3|2:200|7:700").stored());
     }
 
     @Test
     void parsingDropsMarksBelowTheFloor() {
         RedriveMarks marks = parse("3|1:100|2:200,7:700");
-        assertThat(new RedrivenLettersText().format(marks.stored())).isEqualTo("3|1:100|7:700");
+        assertThat(marks.stored()).isEqualTo(parse("3|1:100|7:700").stored());
         assertThat(marks.aheadCount()).isEqualTo(1);
         assertThat(marks.isRedriven(7, 700)).isTrue();
         assertThat(marks.fenceOffset()).isEqualTo(1);
@@ -53,14 +53,15 @@ class RedriveMarksTest {
         marks.resetFloor();
         assertThat(marks.isRedriven(2, 200)).isFalse();
         assertThat(marks.isRedriven(7, 700)).isTrue();
-        assertThat(new RedrivenLettersText().format(marks.stored())).isEqualTo("0||7:700");
+        assertThat(marks.floor()).isZero();
+        assertThat(marks.aheadCount()).isOne();
     }
 
     @Test
     void advancingTheFloorDropsOlderMarks() {
         RedriveMarks marks = parse("0||2:200,7:700");
         marks.advanceFloor(5);
-        assertThat(new RedrivenLettersText().format(marks.stored())).isEqualTo("5||7:700");
+        assertThat(marks.stored()).isEqualTo(parse("5||7:700").stored());
         marks.advanceFloor(3);
         assertThat(marks.floor()).isEqualTo(5);
     }

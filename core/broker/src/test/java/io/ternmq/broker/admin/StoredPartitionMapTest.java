@@ -2,7 +2,6 @@ package io.ternmq.broker.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.ternmq.admin.DefinitionAdmin.TopicDefinition;
 import io.ternmq.admin.Page;
@@ -10,16 +9,12 @@ import io.ternmq.admin.TopicAdmin;
 import io.ternmq.protocol.legacy.PartitionFormula;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.catalog.TopicPart;
 import io.ternmq.shard.command.ShardCountChanges;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.shard.legacy.LegacyTopics;
-import io.ternmq.shard.upgrade.Upgrade;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -29,12 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
 
-@ParameterizedClass
-@EnumSource(names = {"V0_1", "V0_2"})
 class StoredPartitionMapTest {
     /** The current shard count, as passed to the catalog; no stored map may depend on it. */
     private static final int CURRENT = 9;
@@ -42,14 +32,11 @@ class StoredPartitionMapTest {
     @TempDir
     private Path folder;
 
-    @Parameter
-    private FeatureLevel level;
-
     private OpenShard first;
 
     @BeforeEach
     void open() {
-        first = new OpenShard(folder.resolve("first"), 0, level);
+        first = new OpenShard(folder.resolve("first"), 0);
     }
 
     @AfterEach
@@ -76,7 +63,7 @@ class StoredPartitionMapTest {
         first.run(recorder::work);
         assertThat(first.catalog().shardCount()).isZero();
 
-        try (var second = new OpenShard(folder.resolve("second"), 1, level)) {
+        try (var second = new OpenShard(folder.resolve("second"), 1)) {
             first.join(second);
             first.run(new ShardCountRecorder(() -> false, shard -> true, SystemEpochClock.INSTANCE)::work);
             assertThat(first.catalog().shardCount()).isZero();
@@ -96,14 +83,13 @@ class StoredPartitionMapTest {
         first.run(admin -> admin.topics().growToTotal("orders", 8));
         first.restart();
 
-        assertThat(List.of(map("config"), map("orders")))
-                .containsExactly("1", level == FeatureLevel.V0_1 ? "3x2,4" : "[0,1,2,3,1,2,0,3]");
+        assertThat(List.of(map("config"), map("orders"))).containsExactly("1", "[0,1,2,3,1,2,0,3]");
     }
 
     @Test
     void aShardOutsideTheMapRejectsMessagesAndListsNoPartitions() {
         first.run(admin -> admin.topics().createWithTotal("config", 1, TopicAdmin.Change.NONE));
-        try (var second = new OpenShard(folder.resolve("second"), 1, level)) {
+        try (var second = new OpenShard(folder.resolve("second"), 1)) {
             first.join(second);
             second.run(admin -> {
                 admin.topics().put(TopicConfig.of("config", 1));
@@ -113,16 +99,13 @@ class StoredPartitionMapTest {
                         .isEmpty();
                 var send = new ResendRequest("config", Map.of(), new byte[1], 0, 0, 0);
                 assertThatThrownBy(() -> admin.shard().producer().send(send))
-                        .hasMessageContaining(
-                                level == FeatureLevel.V0_1
-                                        ? "tern upgrade finalize"
-                                        : "has no partitions in this shard");
+                        .hasMessageContaining("has no partitions in this shard");
             });
         }
     }
 
     @Test
-    void finalizingKeepsIdsListsKeysAndFences() {
+    void aRestartKeepsIdsListsKeysAndFences() {
         put("unlisted", 2);
         setShardCount(2);
         put("orders", 2);
@@ -133,12 +116,6 @@ class StoredPartitionMapTest {
         first.restart();
         assertThat(parts()).isEqualTo(before);
 
-        finalizeUpgrade();
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> first.catalog().settings().keySet().stream().noneMatch(LegacyTopics::describesTopics));
-        first.restart();
-
-        assertThat(parts()).isEqualTo(before);
         assertThat(first.catalog().topics()).noneMatch(Topic::isTranslated);
         assertThat(first.catalog().shardCount()).isEqualTo(3);
     }
@@ -149,20 +126,10 @@ class StoredPartitionMapTest {
                 .collect(Collectors.toMap(Topic::name, Topic::part));
     }
 
-    private void finalizeUpgrade() {
-        first.run(admin -> admin.shard().change(decision -> Upgrade.raise(decision, FeatureLevel.V0_2)));
-    }
-
     @Test
-    void anUnevenTotalWaitsForTheUpgrade() {
+    void aTopicGrowsToAnUnevenTotal() {
         setShardCount(3);
         put("orders", 1);
-        if (level == FeatureLevel.V0_1) {
-            assertThatThrownBy(() -> first.run(admin -> admin.topics().growToTotal("orders", 4)))
-                    .hasMessageContainingAll("partitions: 4", "tern upgrade finalize");
-            assertThat(map("orders")).isEqualTo("3");
-        }
-        finalizeUpgrade();
         first.run(admin -> admin.topics().growToTotal("orders", 4));
 
         assertThat(map("orders")).isEqualTo("[0,1,2,0]");
@@ -171,7 +138,6 @@ class StoredPartitionMapTest {
     @Test
     void smallTopicsSpreadEvenlyAcrossARestart() {
         setShardCount(3);
-        finalizeUpgrade();
         int[] counts = new int[3];
         for (int i = 0; i < 30; i++) {
             String name = "small-" + i;

@@ -81,7 +81,7 @@ public final class LeaderBalance {
 
     /**
      * Returns whether the successor could serve immediately and stay leader. A node without free disk space would
-     * transfer leadership straight back, and so would a node of an older version; see {@code UpgradeTakeover}.
+     * transfer leadership straight back.
      */
     public static boolean canLead(NodeStatus successor) {
         return successor.phase() == NodeStatus.Phase.STARTED && successor.freeBytes() > DiskMonitor.MARGIN_BYTES;

@@ -2,7 +2,6 @@ package io.ternmq.cluster.peer;
 
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.state.StateTable;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Deletions;
@@ -63,9 +62,7 @@ public final class CatalogImage {
 
     byte[] encode() {
         var out = new RecordOutput();
-        if (level.has(Feature.STORED_LEVEL)) {
-            out.intValue(LEVEL_MARKER).intValue(level.number());
-        }
+        out.intValue(LEVEL_MARKER).intValue(level.number());
         encode(deletedTopics, out); // deletions precede anything re-created under the same name
         encode(deletedGroups, out);
         out.intValue(topics.size());

@@ -17,14 +17,12 @@ public final class LevelQuery {
     }
 
     /**
-     * Returns whether the node's version supports the level.
+     * Returns the number of the newest level that the node's version supports.
      *
-     * @param leaderId the caller's Raft id if it asks as the node's leader; otherwise empty
      * @throws IOException if the node is unreachable
      */
-    public static boolean supports(
-            NodeAddress node, @Nullable NodeIdentity identity, String leaderId, FeatureLevel level) throws IOException {
-        String newest = PeerRpc.APPENDS.call(node, identity, leaderId, TIMEOUT_MS);
-        return newest != null && Integer.parseInt(newest) >= level.number();
+    public static int newestOf(NodeAddress node, @Nullable NodeIdentity identity) throws IOException {
+        String newest = PeerRpc.APPENDS.call(node, identity, "", TIMEOUT_MS);
+        return newest == null ? FeatureLevel.OLDEST.number() : Integer.parseInt(newest);
     }
 }

@@ -11,6 +11,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,13 +27,13 @@ import java.util.List;
  * @param end the committed end of its log
  * @param flushed the last flushed Raft index
  * @param applied the last Raft index in its log
- * @param shards the number of shards; 1 if the node runs an older version
- * @param freeBytes free disk space; 0 if the node runs an older version
- * @param timeMs its clock in epoch milliseconds; 0 if the node runs an older version
+ * @param shards the number of shards
+ * @param freeBytes free disk space
+ * @param timeMs its clock in epoch milliseconds
  * @param replicas the replication factor, as in {@link ClusterLayout}
  * @param observers the nodes without a replica that have polled it recently
- * @param relayKey see {@link io.ternmq.protocol.net.ProxyProtocol#RELAY_KEY}; 0 if the node runs an older version
- * @param zone empty if the node has none, or runs an older version
+ * @param relayKey see {@link io.ternmq.protocol.net.ProxyProtocol#RELAY_KEY}
+ * @param zone empty if the node has none
  * @param gaps the ranges that its log has freed after its start
  */
 public record NodeStatus(
@@ -58,14 +59,14 @@ public record NodeStatus(
      * @param version the version of TernMQ
      * @param diskBytes the size of the data directory's disk
      * @param keptBytes the part of it that the files of the shard's freed segments take
-     * @param newestLevel the newest feature level that it supports; 0 if it runs version 0.4 or older
+     * @param newestLevel the newest feature level that it supports
      */
     public record Machine(String version, long diskBytes, long keptBytes, int newestLevel) {
-        /** Version 0.3 and older report none of these. */
+        /** For a node that does not run, or does not respond. */
         public static final Machine UNKNOWN = new Machine("", 0, 0, 0);
 
         private static Machine read(DataInputStream in) throws IOException {
-            return new Machine(in.readUTF(), in.readLong(), in.readLong(), in.available() > 0 ? in.readInt() : 0);
+            return new Machine(in.readUTF(), in.readLong(), in.readLong(), in.readInt());
         }
     }
 
@@ -83,7 +84,8 @@ public record NodeStatus(
     public long logBytes() {
         return Math.max(0, end.position() - startPosition - gaps.bytes);
     }
-    /** Returns its disk as a leader sees it. The oldest versions report neither their free space nor their time. */
+
+    /** Returns its disk as a leader sees it. A node that only reports its stored log has no time, and no disk. */
     public ReplicaDisks.Follower disk(String address) {
         return timeMs == 0
                 ? ReplicaDisks.Follower.UNKNOWN
@@ -92,8 +94,6 @@ public record NodeStatus(
 
     /** Whether the node is a suitable leader. */
     public enum Phase {
-        /** The node runs an older version, which reports no phase and does not serve the inter-node RPC. */
-        OLDER_VERSION(-1),
         STARTING(0),
         STARTED(1);
 
@@ -104,7 +104,7 @@ public record NodeStatus(
         }
 
         private static Phase of(int code) {
-            return code == OLDER_VERSION.code ? OLDER_VERSION : code == STARTED.code ? STARTED : STARTING;
+            return code == STARTED.code ? STARTED : STARTING;
         }
     }
 
@@ -152,7 +152,16 @@ public record NodeStatus(
     }
 
     static NodeStatus decode(byte[] bytes) throws IOException {
-        var in = new DataInputStream(new ByteArrayInputStream(bytes));
+        try {
+            return read(new DataInputStream(new ByteArrayInputStream(bytes)));
+        } catch (EOFException shorter) {
+            throw new IOException(
+                    "the node runs a version before 0.5; stop all nodes, and start them with the same version",
+                    shorter);
+        }
+    }
+
+    private static NodeStatus read(DataInputStream in) throws IOException {
         int format = in.readInt();
         if (format != FORMAT) {
             throw new IOException("status of a node: format " + format + " (expected: " + FORMAT
@@ -169,16 +178,16 @@ public record NodeStatus(
         var end = new LogEnd(in.readLong(), in.readLong(), in.readInt());
         AppliedIndex flushed = AppliedIndex.read(in);
         AppliedIndex applied = AppliedIndex.read(in);
-        int shards = in.available() >= Integer.BYTES ? in.readInt() : 1;
-        long freeBytes = in.available() >= Long.BYTES ? in.readLong() : 0;
-        long timeMs = in.available() >= Long.BYTES ? in.readLong() : 0;
-        int replicas = in.available() >= Integer.BYTES ? in.readInt() : ClusterLayout.EVERY_NODE;
+        int shards = in.readInt();
+        long freeBytes = in.readLong();
+        long timeMs = in.readLong();
+        int replicas = in.readInt();
         List<Observer> observers = new ArrayList<>();
-        for (int left = in.available() >= Integer.BYTES ? in.readInt() : 0; left > 0; left--) {
+        for (int left = in.readInt(); left > 0; left--) {
             observers.add(new Observer(NodeAddress.parse(in.readUTF()), in.readLong()));
         }
-        Phase phase = Phase.of(in.read());
-        long relayKey = in.available() >= Long.BYTES ? in.readLong() : 0;
+        Phase phase = Phase.of(in.readByte());
+        long relayKey = in.readLong();
         return new NodeStatus(
                 address,
                 serves,
@@ -195,8 +204,8 @@ public record NodeStatus(
                 List.copyOf(observers),
                 phase,
                 relayKey,
-                in.available() > 0 ? in.readUTF() : "",
-                in.available() >= 2 * Long.BYTES ? new Gaps(in.readLong(), in.readLong()) : Gaps.NONE,
-                in.available() > 0 ? Machine.read(in) : Machine.UNKNOWN);
+                in.readUTF(),
+                new Gaps(in.readLong(), in.readLong()),
+                Machine.read(in));
     }
 }

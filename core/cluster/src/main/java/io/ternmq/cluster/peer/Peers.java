@@ -142,14 +142,10 @@ public final class Peers implements AutoCloseable {
     public RaftConfigurationProto configuration(RaftPeer node, long index) throws IOException {
         String response = PeerRpc.CONFIGURATION.call(
                 NodeMembership.address(node), identity, Long.toString(index), RESPONSE_TIMEOUT_MS);
-        if (response != null) {
-            return ConfigurationQuery.parse(response);
+        if (response == null) {
+            throw new IOException(node.getId() + " is restarting its replication");
         }
-        // An older version does not tell at which index a joint configuration begins.
-        return info(node.getId())
-                .getConf()
-                .filter(current -> current.getPeersCount() > 0 && current.getOldPeersCount() == 0)
-                .orElseThrow(() -> new IOException(node.getId() + " is waiting for a change of members"));
+        return ConfigurationQuery.parse(response);
     }
 
     private GroupInfoReply info(RaftPeerId node) throws IOException {

@@ -1,8 +1,6 @@
 package io.ternmq.cluster.raft;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import org.agrona.concurrent.NanoClock;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
@@ -12,68 +10,33 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.AwaitForSignal;
-import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Ratis' thread that sends entries to one follower, as {@link AppendPacing} allows. It also asks for the follower's
- * version.
- */
+/** Ratis' thread that sends entries to one follower, as {@link AppendPacing} allows. */
 final class FollowerAppender extends GrpcLogAppender {
     private static final long NOTHING_TO_SEND_PAUSE_MS = 10;
 
     private final AwaitForSignal work = new KeptSignal("appender");
-    private final Supplier<CompletableFuture<Boolean>> probe;
     private final AppendPacing pacing;
     private final ConfirmationOrder confirmations;
     private final AtomicLong seenMatchIndex = new AtomicLong(-1);
     private boolean hadNothingToSend;
 
-    /** The follower's last response before the current stream; null once its version was asked on this stream. */
-    private volatile @Nullable Timestamp beforeStream;
-
-    private volatile CompletableFuture<Boolean> version = CompletableFuture.completedFuture(false);
-
-    /** @param probe asks the follower whether it reads record batches */
     FollowerAppender(
             RaftServer.Division server,
             LeaderState leader,
             FollowerInfo follower,
-            Supplier<CompletableFuture<Boolean>> probe,
             ConfirmationOrder confirmations,
             NanoClock clock) {
         super(server, leader, follower);
-        this.probe = probe;
         this.confirmations = confirmations;
         this.pacing = new AppendPacing(clock);
     }
 
-    /**
-     * Ratis calls this whenever it drops or opens a stream. The follower may have restarted with another version, so it
-     * is asked again.
-     */
+    /** Ratis expects its own transport here, and not the guard around it. */
     @Override
     public GrpcServicesImpl getServerRpc() {
-        forgetVersion();
         return GuardedRpc.of(getServer().getRaftServer()).grpc();
-    }
-
-    private void forgetVersion() {
-        version = CompletableFuture.completedFuture(false);
-        beforeStream = getFollower().getLastRpcResponseTime();
-    }
-
-    /** Asks only a follower that has responded on the current stream, since each question opens a connection. */
-    private void askVersion() {
-        if (version.isCompletedExceptionally()) {
-            forgetVersion();
-            return;
-        }
-        Timestamp before = beforeStream;
-        if (before != null && getFollower().getLastRpcResponseTime().compareTo(before) > 0) {
-            beforeStream = null;
-            version = probe.get();
-        }
     }
 
     /**
@@ -117,7 +80,6 @@ final class FollowerAppender extends GrpcLogAppender {
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {
-        askVersion();
         if (!heartbeat && pacing.isDeferred() && !shouldSendAppendEntries()) {
             hadNothingToSend = false;
             return null;

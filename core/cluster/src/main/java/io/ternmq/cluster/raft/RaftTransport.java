@@ -1,17 +1,13 @@
 package io.ternmq.cluster.raft;
 
 import io.ternmq.cluster.config.NodeIdentity;
-import io.ternmq.cluster.legacy.FollowerVersions;
-import io.ternmq.cluster.peer.PeerRpc;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.agrona.concurrent.NanoClock;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
-import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
@@ -29,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftTransport {
     private static final String PARAMETER = "ternmq.transport";
-
-    private final FollowerVersions versions = new FollowerVersions();
 
     private final NanoClock clock;
 
@@ -50,17 +44,8 @@ public final class RaftTransport {
             Parameters parameters,
             @Nullable NodeIdentity identity,
             Consumer<IOException> onFailure) {
-        GrpcServices.Customizer others = GrpcConfigKeys.Server.servicesCustomizer(parameters);
-        GrpcConfigKeys.Server.setServicesCustomizer(
-                parameters,
-                (builder, types) -> others.customize(builder, types)
-                        .addService(PeerRpc.APPENDS.serviceDefinition(versions::respond)));
         RaftConfigKeys.Rpc.setType(properties, new Type());
         parameters.put(PARAMETER, new Factory(new GrpcFactory(parameters), identity, onFailure), Factory.class);
-    }
-
-    FollowerVersions versions() {
-        return versions;
     }
 
     /** Ratis creates this class by its name. */
@@ -107,13 +92,7 @@ public final class RaftTransport {
             RollbackDetector rollbacks =
                     GuardedRpc.of(member.getRaftServer()).guard().rollbacks(member);
             boolean unused = follower.updateCommitIndex(rollbacks.storedIndex(follower.getId()));
-            return new FollowerAppender(
-                    member,
-                    leader,
-                    follower,
-                    () -> versions.probe(member.getId(), follower.getPeer(), identity),
-                    confirmations,
-                    clock);
+            return new FollowerAppender(member, leader, follower, confirmations, clock);
         }
     }
 }

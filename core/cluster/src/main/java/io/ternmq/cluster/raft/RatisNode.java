@@ -75,24 +75,6 @@ public final class RatisNode {
         return transport;
     }
 
-    /** Returns whether all other members are known to read record batches. */
-    public boolean areAllUpgraded() {
-        try {
-            return transport.versions().areAllUpgraded(division());
-        } catch (IOException | IllegalStateException e) {
-            return false;
-        }
-    }
-
-    /** Returns whether a member has responded that it does not read record batches. */
-    public boolean hasOlderMember() {
-        try {
-            return transport.versions().hasOlderMember(division());
-        } catch (IOException | IllegalStateException e) {
-            return false;
-        }
-    }
-
     /** Starts the server without a Raft group, so that it can respond to peers. */
     public void listen(RaftPeerId id) throws IOException {
         build(servers.builder(id)).start();

@@ -13,14 +13,6 @@ public interface Consensus {
      */
     void propose(byte[] frame);
 
-    /** Returns whether all nodes are known to read record batches. */
-    boolean areAllUpgraded();
-
-    /** Returns whether a node has responded that it does not read record batches. */
-    default boolean hasOlderMember() {
-        return false;
-    }
-
     /** Steps down, because this node cannot act as the leader. */
     void stepDown();
 

@@ -232,18 +232,6 @@ public final class Replica implements EntryCommitter {
         }
     }
 
-    @Override
-    public boolean areReplicasUpgraded() {
-        Consensus current = consensus;
-        return current != null && current.areAllUpgraded();
-    }
-
-    @Override
-    public boolean hasOlderReplica() {
-        Consensus current = consensus;
-        return current != null && current.hasOlderMember();
-    }
-
     private byte[] frame(long term, ByteBuffer entries) {
         ShardLog log = shardLog;
         ByteBuffer check = log == null || !entries.hasRemaining() ? null : stateCheck.ofLeader(log, clock.time());

@@ -118,13 +118,13 @@ public final class PeerStreams {
 
         @Override
         public void onError(Throwable cause) {
-            listener.onEnd(Status.fromThrowable(cause).getCode() == Status.Code.UNIMPLEMENTED);
+            listener.onEnd();
             closer.run();
         }
 
         @Override
         public void onCompleted() {
-            listener.onEnd(false);
+            listener.onEnd();
             closer.run();
         }
     }

@@ -6,11 +6,9 @@ import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.leader.LeaderLocator;
 import io.ternmq.cluster.leader.LeaderMonitor;
-import io.ternmq.cluster.legacy.UpgradeTakeover;
 import io.ternmq.cluster.observer.RemoteShard;
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.peer.PeerPoller;
-import io.ternmq.cluster.peer.Peers;
 import io.ternmq.cluster.recovery.StallDetector;
 import io.ternmq.cluster.replica.Replica;
 import io.ternmq.cluster.role.NodeRole;
@@ -22,15 +20,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
-import org.apache.ratis.protocol.RaftGroup;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Notifies the shard's host of which other node is the leader. Also makes this node step down as leader if its disk
- * hangs, and fails it if the leader lacks entries that it has applied.
+ * hangs, and fails it if the leader lacks entries that it has applied, or if an older node starts beside it.
  */
 public final class LeaderTracker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderTracker.class);
@@ -45,9 +41,11 @@ public final class LeaderTracker implements AutoCloseable {
     private final LeaderMonitor monitor;
     private final StallDetector diskStall;
     private final StallDetector divergence;
-    private final UpgradeTakeover takeover;
     private final AddressMonitor addresses;
     private final PeerPoller addressRounds;
+
+    /** Confined to the thread of {@link #addressRounds}. */
+    private boolean hasMetOlderNode;
 
     public LeaderTracker(LocalReplica local, RaftLifecycle raft, EpochClock clock) {
         this.local = local;
@@ -60,7 +58,6 @@ public final class LeaderTracker implements AutoCloseable {
         });
         this.diskStall = new StallDetector(clock, StallDetector.STALLED_TIMEOUTS_MAX * settings.electionTimeoutMs());
         this.divergence = new StallDetector(clock, DIVERGED_MS_MIN);
-        this.takeover = new UpgradeTakeover(clock);
         this.addresses =
                 new AddressMonitor(HostResolver.SERVER, settings.electionTimeoutMs(), local.ratis()::reconnect);
         this.addressRounds = new PeerPoller("tern-address-monitor", null, 0);
@@ -68,7 +65,7 @@ public final class LeaderTracker implements AutoCloseable {
         this.monitor = new LeaderMonitor(
                 this::findLeader,
                 local.host()::servedBy,
-                onStatus.andThen(this::failIfDiverged).andThen(this::takeOverFromOlderVersion),
+                onStatus.andThen(this::failIfDiverged),
                 this::roomBytesIfFull,
                 clock,
                 settings.identity());
@@ -76,7 +73,12 @@ public final class LeaderTracker implements AutoCloseable {
 
     void start() {
         monitor.start();
-        addressRounds.start(() -> addresses.check(members(), local.followers()), AddressMonitor.ROUND_MS);
+        addressRounds.start(this::checkMembers, AddressMonitor.ROUND_MS);
+    }
+
+    private void checkMembers() {
+        addresses.check(members(), local.followers());
+        hasMetOlderNode = hasMetOlderNode || local.failIfOlderNodes();
     }
 
     private List<NodeAddress> members() {
@@ -136,29 +138,6 @@ public final class LeaderTracker implements AutoCloseable {
                     + " To keep this node's history, stop all nodes and run 'tern cluster rescue' here. To keep the"
                     + " leader's, move this data directory away and start the node with an empty one";
             local.host().failed(reason, new IllegalStateException("this node has " + own + ", the leader " + theirs));
-        }
-    }
-
-    private void takeOverFromOlderVersion(NodeStatus leader) {
-        boolean canLead = state.role() == NodeRole.VOTER && local.host().isStarted();
-        if (!canLead
-                || !takeover.isDue(leader, local.appliedIndex().written().index())
-                || !local.disk().hasFreeSpace()) {
-            return;
-        }
-        LOG.info(
-                "Taking over shard {} from {}, which runs an older version",
-                local.settings().shard().number(),
-                leader.address());
-        try {
-            RaftGroup group = local.ratis().nodes();
-            RaftPeerId id = Peers.find(group, NodeAddress.parse(leader.address()));
-            try (var peers = new Peers(group, local.settings().identity())) {
-                boolean unused = id != null
-                        && peers.transferLeadership(id, local.membership().get().id());
-            }
-        } catch (IOException | IllegalStateException e) {
-            LOG.warn("The leadership transfer did not start, retrying: {}", e.getMessage());
         }
     }
 

@@ -8,12 +8,15 @@ import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.cluster.leader.ClockMonitor;
 import io.ternmq.cluster.leader.DiskMonitor;
 import io.ternmq.cluster.membership.LocalMembership;
+import io.ternmq.cluster.membership.OlderNodes;
 import io.ternmq.cluster.membership.Reconfiguration;
 import io.ternmq.cluster.membership.RescuedNodes;
+import io.ternmq.cluster.observer.RemoteShard;
 import io.ternmq.cluster.peer.Peers;
 import io.ternmq.cluster.raft.RatisNode;
 import io.ternmq.cluster.replica.Replica;
 import io.ternmq.cluster.replica.ShardHost;
+import io.ternmq.cluster.role.NodeRole;
 import io.ternmq.cluster.role.NodeState;
 import io.ternmq.cluster.storage.AppliedIndexTracker;
 import io.ternmq.log.CommitLog;
@@ -81,6 +84,28 @@ public record LocalReplica(
         return atLeader != null
                 && !atLeader.equals(settings.own())
                 && Peers.without(membership.get().group(), settings.own()).size() > 1;
+    }
+
+    /** See {@link OlderNodes}. A joining node may not have copied the cluster's level yet, so it does not ask. */
+    void requireNoOlderNodes() throws DifferentSettingsException {
+        RemoteShard remote = state.remote();
+        if (remote != null) {
+            OlderNodes.requireNone(
+                    settings, remote.catalog(), remote.membership().addresses());
+        } else if (state.role() == NodeRole.VOTER) {
+            OlderNodes.requireNone(settings, replica.catalog(), membership.get().addresses());
+        }
+    }
+
+    /** Like {@link #requireNoOlderNodes}, for a node that has started. Returns whether that has failed the node. */
+    boolean failIfOlderNodes() {
+        try {
+            requireNoOlderNodes();
+            return false;
+        } catch (DifferentSettingsException e) {
+            host.failed(String.valueOf(e.getMessage()), e);
+            return true;
+        }
     }
 
     /**

@@ -153,6 +153,7 @@ public final class NodeStartup implements AutoCloseable {
             state.toVoter(known.layout());
         }
         openOrRestore(known);
+        local.requireNoOlderNodes();
         // Checked only for shard 0: each unreachable member delays the start, and the shards start one after another.
         if (settings.shard().number() == 0) {
             local.requireNotRescuedElsewhere();

@@ -9,6 +9,7 @@ import io.ternmq.cluster.membership.BootstrapConfig;
 import io.ternmq.cluster.observer.RemoteShard;
 import io.ternmq.cluster.peer.CatalogPages;
 import io.ternmq.cluster.peer.ConfigurationQuery;
+import io.ternmq.cluster.peer.LevelQuery;
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.peer.Observers;
 import io.ternmq.cluster.peer.PeerRpc;
@@ -94,6 +95,7 @@ public final class PeerEndpoint {
         responses.put(PeerRpc.NEW_SHARD, number -> local.host().respondToShardCheck(Integer.parseInt(number)));
         responses.put(PeerRpc.ZONE, none -> ZoneQuery.response(settings.zone()));
         responses.put(PeerRpc.CONFIGURATION, index -> configuration(Long.parseLong(index)));
+        responses.put(PeerRpc.APPENDS, none -> LevelQuery.response());
         responses.put(PeerRpc.DATA, none -> startup.bootstrapData());
         responses.put(PeerRpc.TRANSFER, leader -> {
             leaderLog.transferAnnounced(RaftPeerId.valueOf(leader));

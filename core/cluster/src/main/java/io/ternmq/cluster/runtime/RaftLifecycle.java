@@ -107,16 +107,6 @@ public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
     }
 
     @Override
-    public boolean areAllUpgraded() {
-        return ratis.areAllUpgraded();
-    }
-
-    @Override
-    public boolean hasOlderMember() {
-        return ratis.hasOlderMember();
-    }
-
-    @Override
     public void stepDown() {
         ratis.stepDown();
     }
@@ -129,6 +119,9 @@ public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
 
     @Override
     public boolean declinesLeadership(long logTimeMs) {
+        if (local.failIfOlderNodes()) {
+            return true;
+        }
         boolean isSkewed = isClockSkewed.test(logTimeMs);
         if (isSkewed) {
             transfer.beforeServing();

@@ -4,7 +4,6 @@ import io.ternmq.cluster.config.ClusterSettings;
 import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.cluster.leader.LeaderBalance;
 import io.ternmq.cluster.leader.LeadershipTransfer;
-import io.ternmq.cluster.legacy.UpgradeTakeover;
 import io.ternmq.cluster.peer.NodeStatus;
 import io.ternmq.cluster.peer.Peers;
 import io.ternmq.cluster.raft.RatisNode;
@@ -188,7 +187,7 @@ public final class ReplicaLoop {
         RaftPeerId id = Peers.find(group, node);
         try (var peers = new Peers(group, settings.identity())) {
             NodeStatus status = id == null ? null : peers.status(id);
-            return status != null && LeaderBalance.canLead(status) && !UpgradeTakeover.shouldNotLead(status);
+            return status != null && LeaderBalance.canLead(status);
         } catch (IOException unreachable) {
             return false;
         }

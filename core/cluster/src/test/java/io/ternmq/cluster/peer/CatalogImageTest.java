@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.state.StateType;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.state.StateValue;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.GroupConfig;
@@ -52,8 +52,9 @@ class CatalogImageTest {
         switch (random.nextInt(7)) {
             case 5 -> {
                 StateType<Long> type = Deletion.TOPIC_POSITIONS;
-                FeatureLevel level = random.nextBoolean() ? FeatureLevel.V0_1 : FeatureLevel.V0_2;
-                original.publishState(type.key(name).id(), random.nextBoolean() ? type.encode(position, level) : null);
+                StateValue value =
+                        random.nextBoolean() ? StateValue.ofText(type.format(position)) : type.encode(position);
+                original.publishState(type.key(name).id(), random.nextBoolean() ? value : null);
             }
             case 0, 1 -> original.publishTopic(name, topic(name, 1 + random.nextInt(8)));
             case 2 -> {

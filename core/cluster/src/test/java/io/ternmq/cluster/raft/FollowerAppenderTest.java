@@ -12,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -97,12 +96,7 @@ class FollowerAppenderTest {
         var running = (FollowerAppender)
                 ((Iterable<?>) field(state, "senders")).iterator().next();
         var withoutStream = new FollowerAppender(
-                leader,
-                running.getLeaderState(),
-                running.getFollower(),
-                CompletableFuture::new,
-                new ConfirmationOrder(),
-                System::nanoTime);
+                leader, running.getLeaderState(), running.getFollower(), new ConfirmationOrder(), System::nanoTime);
 
         await().atMost(Duration.ofSeconds(20))
                 .until(() ->

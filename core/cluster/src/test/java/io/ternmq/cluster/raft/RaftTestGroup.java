@@ -1,6 +1,5 @@
 package io.ternmq.cluster.raft;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.cluster.config.NodeAddress;
@@ -9,14 +8,12 @@ import io.ternmq.cluster.peer.PeerRpc;
 import io.ternmq.cluster.peer.RatisSettings;
 import io.ternmq.cluster.storage.RaftStorageFiles;
 import io.ternmq.fixtures.FreePorts;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +24,6 @@ import java.util.stream.IntStream;
 import org.agrona.concurrent.NanoClock;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -35,11 +31,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
-import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /** Real Ratis servers that record the entries they apply. */
 final class RaftTestGroup implements AutoCloseable {
@@ -53,7 +44,6 @@ final class RaftTestGroup implements AutoCloseable {
     private final List<RatisNode> nodes = new ArrayList<>();
     private final List<List<ByteBuffer>> applied = new ArrayList<>();
     private final List<IOException> failures = new CopyOnWriteArrayList<>();
-    private final Map<Integer, String> olderLevels = new HashMap<>();
     private volatile CompletableFuture<Void> disks = CompletableFuture.completedFuture(null);
 
     private volatile NanoClock clock = System::nanoTime;
@@ -97,11 +87,6 @@ final class RaftTestGroup implements AutoCloseable {
         return node(number);
     }
 
-    /** From its next start on, the node answers {@link PeerRpc#APPENDS} with this level, or not at all if it is empty. */
-    void downgrade(int number, String level) {
-        olderLevels.put(number, level);
-    }
-
     private RaftServer.Builder builder(int number) {
         RaftProperties properties = RatisSettings.server(
                 directory(number).resolve(RaftStorageFiles.DIRECTORY),
@@ -111,10 +96,6 @@ final class RaftTestGroup implements AutoCloseable {
                 1);
         var parameters = new Parameters();
         PeerRpc.register(Map.of(), parameters);
-        if (olderLevels.containsKey(number)) {
-            GrpcConfigKeys.Server.setServicesCustomizer(
-                    parameters, (server, types) -> server.intercept(new OlderVersion(olderLevels.get(number))));
-        }
         node(number).transport().register(properties, parameters, null, failures::add);
         return RaftServer.newBuilder()
                 .setServerId(id(number))
@@ -189,24 +170,6 @@ final class RaftTestGroup implements AutoCloseable {
     public void close() throws IOException {
         for (RatisNode node : nodes) {
             node.close();
-        }
-    }
-
-    private record OlderVersion(String level) implements ServerInterceptor {
-        @Override
-        public <Q, R> ServerCall.Listener<Q> interceptCall(
-                ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-            String method = call.getMethodDescriptor().getFullMethodName();
-            if (!method.equals(PeerRpc.APPENDS.descriptor().getFullMethodName())) {
-                return next.startCall(call, headers);
-            }
-            if (!level.isEmpty()) {
-                call.sendHeaders(new Metadata());
-                call.sendMessage(
-                        call.getMethodDescriptor().parseResponse(new ByteArrayInputStream(level.getBytes(UTF_8))));
-            }
-            call.close(level.isEmpty() ? Status.UNIMPLEMENTED : Status.OK, new Metadata());
-            return new ServerCall.Listener<>() {};
         }
     }
 

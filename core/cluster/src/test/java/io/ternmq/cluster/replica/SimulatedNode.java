@@ -84,11 +84,6 @@ final class SimulatedNode implements ShardHost {
                         }
 
                         @Override
-                        public boolean areAllUpgraded() {
-                            return number != 0; // so that a log has entries with and without record batches
-                        }
-
-                        @Override
                         public void stepDown() {
                             order.depose();
                         }

@@ -2,7 +2,6 @@ package io.ternmq.protocol.access;
 
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateTable;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.function.Function;
 
 /**
@@ -25,11 +24,6 @@ public interface SettingStore {
     interface Edit {
 
         StateTable table();
-
-        /** A database has no level, and rejects no feature. */
-        default FeatureLevel featureLevel() {
-            return FeatureLevel.NEWEST;
-        }
 
         /** Returns whether no more keys can be added. */
         default boolean isFull() {

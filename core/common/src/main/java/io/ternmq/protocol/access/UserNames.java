@@ -41,12 +41,6 @@ public final class UserNames {
                                 .matches());
     }
 
-    /** Returns whether a valid name needs the feature {@code PROVIDER_NAMES}. */
-    public static boolean needsProviderNames(String name) {
-        boolean isOfWorkload = Issuer.ofUser(name) == Issuer.WORKLOAD || Issuer.ofGroup(name) == Issuer.WORKLOAD;
-        return !isPlain(name) && isOfProvider(name) && (isOfWorkload || name.indexOf('/') >= 0);
-    }
-
     public static boolean isValid(String name) {
         return isPlain(name)
                 || name.equals(EVERYONE)

@@ -3,7 +3,7 @@ package io.ternmq.protocol.legacy;
 import java.util.List;
 
 /** A row that means something by existing, and always has the same text. */
-public record LegacyFlag(String text) implements LegacyText<Boolean> {
+public record LegacyFlag(String text) implements TextForm<Boolean> {
     @Override
     public String format(Boolean value) {
         return text;

@@ -100,16 +100,12 @@ public final class LegacyKeys {
         BY_NAMESPACE.computeIfAbsent(namespace, absent -> new ArrayList<>()).add(form);
     }
 
-    public static boolean has(StateKind kind) {
-        return BY_KIND.containsKey(kind);
-    }
-
     /** Returns whether an entry of this namespace could be read as state. Clients cannot use it at any level. */
     public static boolean isReserved(String namespace) {
         return BY_NAMESPACE.containsKey(namespace) || RESERVED_PREFIXES.stream().anyMatch(namespace::startsWith);
     }
 
-    /** Returns the entry's key for a row whose kind {@linkplain #has has one}. */
+    /** Returns the entry's key for a row whose kind has one. */
     public static SettingKey keyOf(StateId id) {
         Form form = Objects.requireNonNull(BY_KIND.get(id.kind()), id.kind().name());
         return new SettingKey(form.namespace, form.prefix + String.join(form.separator, id.names()));

@@ -2,10 +2,8 @@ package io.ternmq.protocol.legacy;
 
 import java.util.List;
 
-/** The text in which feature level 2, and a database queue, store the values of one kind of state. */
+/** Reads the text in which feature level 2 stored the values of one kind of state. Later levels keep such rows. */
 public interface LegacyText<V> {
-    String format(V value);
-
     /** @param names those of the row's key */
     V parse(List<String> names, String text);
 }

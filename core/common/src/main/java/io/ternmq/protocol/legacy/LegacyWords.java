@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A number, a boolean or a string, or a public record of them, joined by spaces. Only the last may contain spaces. */
-public record LegacyWords<V>(Class<V> type) implements LegacyText<V> {
+public record LegacyWords<V>(Class<V> type) implements TextForm<V> {
     @Override
     public String format(V value) {
         if (!type.isRecord()) {

@@ -110,7 +110,14 @@ public record PartitionFormula(List<Extent> earlier, int shardCount) {
         if (text.startsWith("[")) {
             return PartitionMap.parse(text, total);
         }
-        PartitionFormula formula = PartitionTotals.parse(text, total, PartitionMap.SHARDS_MAX);
+        PartitionMap.checkTotal(total);
+        PartitionFormula formula = parse(text);
+        if (formula.shardCount > PartitionMap.SHARDS_MAX
+                || total % formula.shardCount != 0
+                || formula.earlier.stream().anyMatch(extent -> extent.queues() > total / formula.shardCount)) {
+            throw new IllegalArgumentException("partition map: " + text + " (expected: one for " + total
+                    + " partitions in at most " + PartitionMap.SHARDS_MAX + " shards)");
+        }
         return formula.toMap(total / formula.shardCount);
     }
 

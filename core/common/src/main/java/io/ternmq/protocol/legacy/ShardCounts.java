@@ -3,7 +3,6 @@ package io.ternmq.protocol.legacy;
 import io.ternmq.protocol.naming.SettingKey;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,13 +49,6 @@ public final class ShardCounts {
         return ranges.isEmpty() ? 0 : ranges.get(0).map.shardCount();
     }
 
-    /** Adds the count for topics from a queue number on. The first count also covers all existing topics. */
-    public ShardCounts with(int nextQueueNo, int shardCount) {
-        List<Range> all = new ArrayList<>(ranges);
-        all.add(new Range(ranges.isEmpty() ? 0 : nextQueueNo, PartitionFormula.over(shardCount)));
-        return new ShardCounts(all);
-    }
-
     /** Returns the map with which a topic of the metadata shard was created; null if no count is stored. */
     public @Nullable PartitionFormula initialMap(int firstQueueNo) {
         for (int i = ranges.size() - 1; i >= 0; i--) {
@@ -65,13 +57,5 @@ public final class ShardCounts {
             }
         }
         return null;
-    }
-
-    /** Returns the stored form. */
-    @Override
-    public String toString() {
-        return ranges.stream()
-                .map(range -> range.firstQueueNo + ":" + range.map.shardCount())
-                .collect(Collectors.joining(","));
     }
 }

@@ -17,7 +17,6 @@ public interface FrameStream {
     interface Listener {
         void onFrame(byte[] frame);
 
-        /** @param isUnsupported whether the remote node runs a version without frame streams */
-        void onEnd(boolean isUnsupported);
+        void onEnd();
     }
 }

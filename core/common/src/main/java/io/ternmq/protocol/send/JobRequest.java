@@ -4,8 +4,6 @@ import io.ternmq.admin.MessageKeys;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.protocol.upgrade.Feature;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 
 /**
  * A change of a topic's pending job with one key, and the rules by which every engine decides it. A job is a delayed
@@ -65,9 +63,8 @@ public record JobRequest(Action action, String key, long waitMsMax, String reque
         return new RejectedException(ErrorCode.ILLEGAL, name + ": '" + shown + "' (expected: " + expected + ")");
     }
 
-    /** @throws RejectedException if a shard at this level cannot have a job in the topic */
-    public static void requireSupported(String topic, FeatureLevel level) {
-        level.require(Feature.KEYED_JOBS, "a keyed job");
+    /** @throws RejectedException if the topic cannot have a job */
+    public static void requireSupported(String topic) {
         if (Names.isInternalTopic(topic)) {
             throw new RejectedException(
                     ErrorCode.ILLEGAL, "topic: " + topic + " (expected: one that is not internal, for a keyed job)");

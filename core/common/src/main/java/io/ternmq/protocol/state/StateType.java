@@ -1,11 +1,9 @@
 package io.ternmq.protocol.state;
 
 import io.ternmq.protocol.codec.RecordCodec;
-import io.ternmq.protocol.legacy.LegacyKeys;
 import io.ternmq.protocol.legacy.LegacyText;
 import io.ternmq.protocol.legacy.LegacyWords;
-import io.ternmq.protocol.upgrade.Feature;
-import io.ternmq.protocol.upgrade.FeatureLevel;
+import io.ternmq.protocol.legacy.TextForm;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -51,14 +49,15 @@ public final class StateType<V> {
         return legacy == null ? new LegacyWords<>(valueClass) : legacy;
     }
 
-    /** @throws io.ternmq.protocol.request.RejectedException if the level lacks this kind */
-    public StateValue encode(V value, FeatureLevel level) {
-        if (level.has(Feature.TYPED_STATE)) {
-            return StateValue.ofRecord(value);
+    public StateValue encode(V value) {
+        return StateValue.ofRecord(value);
+    }
+
+    /** Returns the text that a database stores, or that nodes exchange. Only the kinds that need one have it. */
+    public String format(V value) {
+        if (legacy() instanceof TextForm<V> form) {
+            return form.format(value);
         }
-        if (!LegacyKeys.has(kind)) {
-            level.require(Feature.TYPED_STATE, "state of the kind " + kind);
-        }
-        return StateValue.ofText(legacy().format(value));
+        throw new IllegalArgumentException("state: " + kind + " (expected: a kind that is written as text)");
     }
 }

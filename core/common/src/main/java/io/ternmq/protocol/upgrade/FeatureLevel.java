@@ -1,15 +1,11 @@
 package io.ternmq.protocol.upgrade;
 
-import io.ternmq.protocol.request.ErrorCode;
-import io.ternmq.protocol.request.RejectedException;
-
 /**
- * The set of formats that a server or cluster may write. It rises only when an operator finalizes an upgrade, so that
- * the previous version can open the data until then. Code asks for a {@link Feature}, and not for a level.
+ * The set of formats that a server or cluster may write. Above {@link #OLDEST_SERVED}, it rises only when an operator
+ * finalizes an upgrade, so that the previous version can open the data until then. Code asks for a {@link Feature}, and
+ * not for a level.
  */
 public enum FeatureLevel {
-    /** Without record batches, producer state and fences. A cluster leaves it by itself, once all replicas can. */
-    EARLY(1),
     /** The formats of version 0.1. */
     V0_1(2),
     /** The formats of version 0.2. */
@@ -25,6 +21,9 @@ public enum FeatureLevel {
 
     /** The level of data that stores none. */
     public static final FeatureLevel OLDEST = V0_1;
+
+    /** A shard raises older data to this level before it serves. Programs that do not know it are rejected. */
+    public static final FeatureLevel OLDEST_SERVED = V0_5;
 
     public static final FeatureLevel NEWEST = V0_6;
 
@@ -42,7 +41,7 @@ public enum FeatureLevel {
             }
         }
         throw new IllegalArgumentException(
-                "feature level: " + number + " (expected: " + EARLY.number + " to " + NEWEST.number + ")");
+                "feature level: " + number + " (expected: " + OLDEST.number + " to " + NEWEST.number + ")");
     }
 
     /** Returns the number that is stored, and shown to operators. */
@@ -56,19 +55,5 @@ public enum FeatureLevel {
 
     public boolean has(Feature feature) {
         return isAtLeast(feature.firstLevel());
-    }
-
-    /**
-     * Rejects a feature that needs a higher level than this one.
-     *
-     * @param feature what the user asked for, with its value, such as {@code partitions: 5}
-     */
-    public void require(Feature needed, String feature) {
-        if (!has(needed)) {
-            throw new RejectedException(
-                    ErrorCode.ILLEGAL,
-                    feature + " needs feature level " + needed.firstLevel().number + ", but the level is " + number
-                            + "; upgrade every node, and run 'tern upgrade finalize'");
-        }
     }
 }

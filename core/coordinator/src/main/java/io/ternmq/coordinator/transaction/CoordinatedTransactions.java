@@ -9,23 +9,18 @@ import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.PartitionDirectory;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.request.Callback;
-import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.TransactionalId;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.command.Decision;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reaches the transaction coordinator from any node. Thread-safe. Call each method on the caller's event loop; it passes
  * its result once on that loop, possibly before it returns. Other threads pass a {@link TransactionRequest} to {@link Node#callAsync}.
  */
 public final class CoordinatedTransactions {
-    static final String FEATURE = "a Kafka transaction";
 
     private final ShardRouter router;
     private final PartitionDirectory topics;
@@ -79,41 +74,12 @@ public final class CoordinatedTransactions {
         return principal.mayViewTransactionalId(transactionalId);
     }
 
-    /** Returns why there can be no transactions until an operator acts; null if there can. */
-    public @Nullable String unavailableReason() {
-        try {
-            if (topics.knowsFeatureLevel() && router.metadata().isCatalogCurrent()) {
-                topics.featureLevel().require(Feature.KAFKA_TRANSACTIONS, FEATURE);
-            }
-            return null;
-        } catch (RejectedException tooLow) {
-            return tooLow.detail();
-        }
-    }
-
     public <T> void call(Caller caller, TransactionRequest<T> request, Consumer<TransactionReply<T>> result) {
-        String reason = unavailableReason();
-        if (reason != null) {
-            result.accept(new TransactionReply<>(TransactionError.INVALID_REQUEST, reason, null));
-            return;
-        }
         var unused = router.metadata()
                 .call(
                         caller,
                         request,
                         Callback.of(result, rejection -> result.accept(TransactionReply.failed(rejection))));
-    }
-
-    /** Lists or describes ids. Below the feature level of transactions, there are none. */
-    public void find(
-            Caller caller,
-            TransactionRequest<Map<String, TransactionalId>> request,
-            Consumer<TransactionReply<Map<String, TransactionalId>>> result) {
-        if (unavailableReason() == null) {
-            call(caller, request, result);
-        } else {
-            result.accept(TransactionReply.of(Map.of()));
-        }
     }
 
     public void readProducers(

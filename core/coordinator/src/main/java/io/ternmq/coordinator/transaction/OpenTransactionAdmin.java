@@ -13,7 +13,6 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProducerTransaction;
 import io.ternmq.protocol.send.TransactionalId;
-import io.ternmq.protocol.upgrade.Feature;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -75,7 +74,6 @@ public record OpenTransactionAdmin(LocalShard metadata, Principal principal) imp
 
     @Override
     public void abort(String transactionalId, long number) {
-        metadata.broker().catalog().featureLevel().require(Feature.KAFKA_TRANSACTIONS, CoordinatedTransactions.FEATURE);
         var unused = value(ShardAccess.awaitChange(call(new TransactionRequest.ForceAbort(transactionalId, number))));
     }
 

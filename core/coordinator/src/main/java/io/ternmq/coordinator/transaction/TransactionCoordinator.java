@@ -42,10 +42,8 @@ public final class TransactionCoordinator implements AutoCloseable {
         this.topics = topics;
         this.limits = limits;
         this.rollForward = new RollForward(shard.node());
-        var retention = new IdRetention(
-                limits.idRetentionMs(),
-                shard.memory().budget().sizeBytes(),
-                () -> Settings.countMax(shard.broker().catalog().featureLevel()));
+        var retention =
+                new IdRetention(limits.idRetentionMs(), shard.memory().budget().sizeBytes(), Settings::countMax);
         this.store = new TransactionStore(shard, rollForward, retention);
         this.sweeper = new TransactionSweeper(shard, store, retention);
         sweeper.start();

@@ -15,7 +15,6 @@ import io.ternmq.protocol.send.TransactionalId.Phase;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.state.StateValue;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.StateCommand;
@@ -94,7 +93,6 @@ final class TransactionStore {
 
     private TransactionReply<TransactionalId> decide(
             Decision decision, String id, Step step, BiConsumer<Decision, TransactionalId> effect) {
-        decision.featureLevel().require(Feature.KAFKA_TRANSACTIONS, CoordinatedTransactions.FEATURE);
         TransactionalId stored = decision.state().table().get(TransactionalId.STORED.key(id));
         TransactionalId next;
         try {

@@ -19,7 +19,6 @@ import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.MessageRecordPlaceholders;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -65,11 +64,10 @@ public final class EntryBuilder implements AutoCloseable {
 
     /**
      * @param batchBytesMax maximum bytes buffered before {@link #markWritten} is called, including headers and tables
-     * @param areReplicasUpgraded whether all replicas read record batches
      */
-    public EntryBuilder(int batchBytesMax, BooleanSupplier areReplicasUpgraded, SegmentBoundaries boundaries) {
+    public EntryBuilder(int batchBytesMax, SegmentBoundaries boundaries) {
         this.boundaries = boundaries;
-        this.recordBatch = new RecordBatchBuilder(areReplicasUpgraded);
+        this.recordBatch = new RecordBatchBuilder();
         this.batch = new GrowingBuffer(INITIAL_BYTES, Math.max(INITIAL_BYTES, batchBytesMax));
         this.table = new GrowingBuffer(INITIAL_TABLE_BYTES, Math.max(INITIAL_BYTES, batchBytesMax));
     }
@@ -126,7 +124,7 @@ public final class EntryBuilder implements AutoCloseable {
         commandRecordCount = recordCount;
         commandOpensEntry = !entryOpen;
         commandSavedBytes = 0;
-        recordBatch.beginCommand();
+        recordBatch.end();
     }
 
     /** Rolls back the records of the current command. */

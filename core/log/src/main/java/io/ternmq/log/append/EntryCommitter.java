@@ -20,14 +20,4 @@ public interface EntryCommitter {
      * @throws RuntimeException if another node may be the leader; the log must then be closed and reopened
      */
     default void confirmLeadership() {}
-
-    /** Returns whether all replicas are known to run a version that reads record batches and id ranges. Thread-safe. */
-    default boolean areReplicasUpgraded() {
-        return true;
-    }
-
-    /** Returns whether a replica is known to run an older version. Nothing is known of one that has not responded. */
-    default boolean hasOlderReplica() {
-        return false;
-    }
 }

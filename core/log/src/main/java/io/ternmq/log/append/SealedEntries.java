@@ -13,10 +13,6 @@ public final class SealedEntries {
         committedPosition = position;
     }
 
-    public boolean areReplicasUpgraded() {
-        return committer == null || committer.areReplicasUpgraded();
-    }
-
     public void confirmLeadership() {
         if (committer != null) {
             committer.confirmLeadership();

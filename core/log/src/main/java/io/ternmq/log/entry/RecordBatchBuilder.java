@@ -3,7 +3,6 @@ package io.ternmq.log.entry;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
 import io.ternmq.protocol.message.RecordBatchWriter;
-import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -19,10 +18,7 @@ public final class RecordBatchBuilder {
 
     private final RecordBatchWriter writer = new RecordBatchWriter();
     private final UnsafeBuffer record = new UnsafeBuffer(new byte[RECORD_BYTES_MAX]);
-    private final BooleanSupplier areReplicasUpgraded;
 
-    private boolean isAllowedKnown;
-    private boolean isAllowed;
     private int count;
     private int kind;
     private int queueNo;
@@ -31,16 +27,6 @@ public final class RecordBatchBuilder {
     private int baseAt;
     private int baseBytes;
     private int baseChecksum;
-
-    /** @param areReplicasUpgraded whether all replicas read batches; called at most once per command */
-    public RecordBatchBuilder(BooleanSupplier areReplicasUpgraded) {
-        this.areReplicasUpgraded = areReplicasUpgraded;
-    }
-
-    public void beginCommand() {
-        isAllowedKnown = false;
-        end();
-    }
 
     /** Begins a batch with a record that was stored in full. */
     public void begin(int newKind, int newQueueNo, long offset, int tagHash, int at, int length) {
@@ -74,7 +60,7 @@ public final class RecordBatchBuilder {
                 && recordKind == kind
                 && recordQueueNo == queueNo
                 && offset == baseOffset + count;
-        if (!continues || !isAllowed()) {
+        if (!continues) {
             return 0;
         }
         if (count == 1) {
@@ -89,13 +75,5 @@ public final class RecordBatchBuilder {
         buffer.putInt(at + deltaBytes, baseChecksum, BIG_ENDIAN);
         count++;
         return deltaBytes + DeltaExpander.BASE_CHECKSUM_BYTES;
-    }
-
-    private boolean isAllowed() {
-        if (!isAllowedKnown) {
-            isAllowedKnown = true;
-            isAllowed = areReplicasUpgraded.getAsBoolean();
-        }
-        return isAllowed;
     }
 }

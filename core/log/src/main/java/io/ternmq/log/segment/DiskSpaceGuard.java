@@ -170,6 +170,11 @@ public final class DiskSpaceGuard {
         return fits;
     }
 
+    /** Returns how much space to free so that a write that may use the reserve certainly {@link #fits}. */
+    public long bytesToFit(long bytes) {
+        return bytes + Math.max(0, Math.max(reserveBytes, LOW_SPACE_BYTES) - usableBytes);
+    }
+
     private boolean admits(long bytes, boolean mayUseReserve) {
         return !stalled
                 && fitsQuorum(bytes, mayUseReserve)

@@ -8,7 +8,6 @@ import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.state.StateType;
 import io.ternmq.protocol.state.StateValue;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.pubsub.HomeRows;
 import java.util.List;
 import java.util.Map;
@@ -44,8 +43,7 @@ public final class HomeRowsText {
     }
 
     private static <V> Optional<String> text(StateTable table, StateKey<V> key) {
-        return Optional.ofNullable(table.get(key))
-                .map(value -> key.type().encode(value, FeatureLevel.V0_1).text());
+        return Optional.ofNullable(table.get(key)).map(key.type()::format);
     }
 
     public static void parse(Map<String, String> rows, StateTable target) {

@@ -4,14 +4,9 @@ import io.ternmq.protocol.legacy.LegacyText;
 import io.ternmq.pubsub.QueuedTopics;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 
 /** {@code SINCE_MS TOPIC…} */
 public final class QueuedTopicsText implements LegacyText<QueuedTopics> {
-    @Override
-    public String format(QueuedTopics value) {
-        return value.sinceMs() + " " + String.join(" ", new TreeSet<>(value.names()));
-    }
 
     @Override
     public QueuedTopics parse(List<String> names, String text) {

@@ -1,11 +1,11 @@
 package io.ternmq.pubsub.legacy;
 
-import io.ternmq.protocol.legacy.LegacyText;
+import io.ternmq.protocol.legacy.TextForm;
 import io.ternmq.pubsub.RetainedRef;
 import java.util.List;
 
 /** {@code POSITION TOPIC_ID}, or only the position if a version without topic ids has stored it. */
-public final class RetainedRefText implements LegacyText<RetainedRef.Stored> {
+public final class RetainedRefText implements TextForm<RetainedRef.Stored> {
     @Override
     public String format(RetainedRef.Stored value) {
         return value.position() + (value.topicId() == RetainedRef.LEGACY_ID ? "" : " " + value.topicId());

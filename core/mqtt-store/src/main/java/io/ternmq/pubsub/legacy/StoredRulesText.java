@@ -5,16 +5,9 @@ import io.ternmq.pubsub.StoredRules;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** One line for each rule: {@code END_MS RULE}. */
 public final class StoredRulesText implements LegacyText<StoredRules> {
-    @Override
-    public String format(StoredRules value) {
-        return value.endsMs().entrySet().stream()
-                .map(rule -> rule.getValue() + " " + rule.getKey() + "\n")
-                .collect(Collectors.joining());
-    }
 
     @Override
     public StoredRules parse(List<String> names, String text) {

@@ -10,7 +10,6 @@ import io.ternmq.protocol.access.PasswordHashing;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.SecretKeys;
 import io.ternmq.protocol.access.SettingStore;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import org.agrona.concurrent.EpochClock;
 
 /** The user accounts of a database-backed message queue. They follow the same rules as a server's. Thread-safe. */
@@ -34,9 +33,9 @@ public final class DatabaseAccounts {
         return authentication.limits();
     }
 
-    /** Also accepts the provider's tokens. No feature level applies, since a database stores nothing new for that. */
+    /** Also accepts the provider's tokens. */
     public void trust(IdentityProvider provider) {
-        authentication.trust(provider, () -> FeatureLevel.NEWEST);
+        authentication.trust(provider);
     }
 
     public AccountAdmin admin(Principal caller) {

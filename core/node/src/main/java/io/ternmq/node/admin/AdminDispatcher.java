@@ -22,11 +22,9 @@ import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.request.Callback;
-import io.ternmq.protocol.request.RejectedException;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,24 +45,6 @@ final class AdminDispatcher implements AutoCloseable {
 
     /** How often a change is sent with a new token after other changes have overtaken it. */
     private static final int FENCED_TRIES_MAX = 100;
-
-    /** A node of version 0.3 drops a request with an unknown operation, instead of rejecting it. */
-    private static final Set<String> UNKNOWN_TO_VERSION_0_3 = Set.of(
-            "accounts.addDenial",
-            "accounts.changePassword",
-            "accounts.changeQuota",
-            "accounts.quota",
-            "accounts.quotas",
-            "accounts.removeDenial",
-            "deadLetters.resendAt",
-            "deadLetters.startResend",
-            "messages.traceIn",
-            "monitor.problems",
-            "monitor.problemsOf",
-            "offsets.blockedKeysIn",
-            "offsets.inFlightIn",
-            "timers.topicOf",
-            "transactions.listOf");
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminDispatcher.class);
 
@@ -190,13 +170,6 @@ final class AdminDispatcher implements AutoCloseable {
                 throw unreachable(shard, "still electing one");
             };
         }
-        String operation = call.operation().name();
-        if (UNKNOWN_TO_VERSION_0_3.contains(operation) && problems.isLedByOlderNode(shard)) {
-            return () -> {
-                throw AdminException.unsupported("operation: " + operation + " (expected: one that the leader of "
-                        + shard.brokerName() + " has; finish the rolling upgrade)");
-            };
-        }
         if (ChangeOrder.covers(call)) {
             return () -> forwardChange(shard, caller, call);
         }
@@ -205,7 +178,7 @@ final class AdminDispatcher implements AutoCloseable {
 
     private @Nullable Object forwardChange(ShardHandle shard, AdminCaller caller, AdminCall call) {
         for (int tries = 1; ; tries++) {
-            long token = request(shard, new IssueFencingToken()).get().orElse(ChangeOrder.NO_TOKEN);
+            long token = request(shard, new IssueFencingToken()).get();
             try {
                 return forward(shard, caller, call, token).get();
             } catch (AdminException rejection) {
@@ -216,20 +189,12 @@ final class AdminDispatcher implements AutoCloseable {
         }
     }
 
-    /**
-     * Starts a request of this node itself. The returned supplier waits for the result, which is empty if the leader
-     * runs a version that does not know the request. It throws only {@link AdminException}.
-     */
-    <R> Supplier<Optional<R>> request(ShardHandle shard, ShardRequest<R> request) {
+    /** Starts a request of this node itself. The returned supplier waits, and throws only {@link AdminException}. */
+    <R> Supplier<R> request(ShardHandle shard, ShardRequest<R> request) {
         CompletableFuture<R> call = node.callAsync(shard, node.internalCaller(), request);
-        CompletableFuture<Optional<R>> response = call.thenApply(Optional::of)
-                .exceptionallyCompose(failure ->
-                        failure.getCause() instanceof RejectedException rejection && rejection.isUnknownRequest()
-                                ? CompletableFuture.completedFuture(Optional.empty())
-                                : CompletableFuture.failedFuture(failure));
         return () -> {
             try {
-                return await(shard, response);
+                return await(shard, call);
             } finally {
                 call.cancel(false);
             }

@@ -132,7 +132,7 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
                 if (shard.number() == 0
                         && router.count() > 1
                         && DELETIONS.contains(call.operation().name())) {
-                    push.deletions(outdated -> {}); // a caller that addresses shards deletes in each of them itself
+                    push.deletions(); // a caller that addresses shards deletes in each of them itself
                 }
                 return result;
             }

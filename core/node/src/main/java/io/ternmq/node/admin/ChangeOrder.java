@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * one. Thread-safe.
  */
 final class ChangeOrder {
-    /** The token of a change that starts on this node, or on a node of an older version. */
+    /** The token of a change that starts on this node. */
     static final long NO_TOKEN = 0;
 
     /** The error code of a change that had no effect because its token is outdated. */

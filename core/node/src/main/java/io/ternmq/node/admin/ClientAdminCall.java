@@ -7,6 +7,7 @@ import io.ternmq.admin.ServerAdmin;
 import io.ternmq.protocol.codec.RecordCodec;
 import io.ternmq.protocol.remoting.AdminCallRequest;
 import io.ternmq.protocol.remoting.AdminCallResponse;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
@@ -67,7 +68,7 @@ public final class ClientAdminCall {
         try {
             if (!request.operation().isEmpty()) {
                 Object value = decode().applyTo(request.broker().isEmpty() ? admin : admin.shard(request.broker()));
-                result = RecordCodec.encode(OldClientResults.of(value, request.featureLevel()));
+                result = RecordCodec.encode(value);
             }
         } catch (RuntimeException failure) {
             AdminException rejected = AdminThreads.translate(failure);
@@ -80,6 +81,11 @@ public final class ClientAdminCall {
     }
 
     private AdminCall decode() {
+        if (request.featureLevel() < FeatureLevel.OLDEST_SERVED.number()) {
+            // Such a client would reject a whole result over one enum constant that it does not know.
+            throw AdminException.invalid("client: a version before 0.5 (expected: 0.5 or later, for administration);"
+                    + " upgrade the TernMQ dependency or the command line");
+        }
         AdminCall call = new AdminRequest(request.operation(), request.arguments(), ChangeOrder.NO_TOKEN, null)
                 .decode((bytes, type) -> RecordCodec.decode(bytes, type, VALUES_MAX));
         AnnotatedType[] types = call.operation().method().getAnnotatedParameterTypes();

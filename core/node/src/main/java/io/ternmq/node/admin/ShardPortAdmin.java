@@ -58,14 +58,13 @@ public final class ShardPortAdmin {
     /**
      * Returns where to change a topic or group that all shards share. RocketMQ's tools send such a change to one broker
      * or to each, and the response waits for all shards either way. The metadata shard does not wait while another has
-     * no leader, and a leader of an older version cannot be reached from here.
+     * no leader.
      */
     public AdminAreas definitions(ServerAdmin server) {
         ShardRouter router = shard.node().router();
-        boolean reachesAll = shard.number() == 0
-                ? hasSeveralShards()
-                        && router.shards().stream().allMatch(each -> each.state() != ShardHandle.State.LEADERLESS)
-                : !router.metadata().isLeaderOutdated();
+        boolean reachesAll = shard.number() != 0
+                || (hasSeveralShards()
+                        && router.shards().stream().allMatch(each -> each.state() != ShardHandle.State.LEADERLESS));
         return reachesAll ? server : server.shard(brokerName());
     }
 

@@ -37,11 +37,10 @@ record CancelAttempts(SendAttempt last) implements ShardRequest<Boolean> {
     /** A leader of version 0.5 has not indexed its attempts, and so cannot find them. */
     private static CompletableFuture<Boolean> ask(Node node, ShardHandle other, CancelAttempts request) {
         return node.callAsync(other, node.internalCaller(), request)
-                .exceptionallyCompose(failure -> other.isLeaderOutdated()
-                                || (failure.getCause() instanceof RejectedException rejection
-                                        && rejection.isUnknownRequest())
-                        ? CompletableFuture.completedFuture(true)
-                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(failure ->
+                        (failure.getCause() instanceof RejectedException rejection && rejection.isUnknownRequest())
+                                ? CompletableFuture.completedFuture(true)
+                                : CompletableFuture.failedFuture(failure));
     }
 
     @Override

@@ -40,8 +40,6 @@ import io.ternmq.protocol.send.MessageSource;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.ProduceRequest;
 import io.ternmq.protocol.send.SendTarget;
-import io.ternmq.protocol.upgrade.Feature;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.EpochPage;
 import io.ternmq.shard.catalog.GroupConfig;
@@ -128,15 +126,6 @@ public final class Messaging {
         return router.count();
     }
 
-    /** Returns whether the shard stores batches whole. Every later leader then accepts them too. */
-    public boolean storesBatches(LocalShard shard) {
-        return shard.broker().shard().featureLevel().has(Feature.STORED_BATCHES);
-    }
-
-    public FeatureLevel featureLevel() {
-        return router.metadata().catalog().featureLevel();
-    }
-
     public String brokerName(int shard) {
         return router.shard(shard).brokerName();
     }
@@ -154,9 +143,6 @@ public final class Messaging {
     public void send(Caller caller, Send send, Callback<Sent> callback) {
         try {
             caller.principal().requireSend(send.topic());
-            if (!send.options().requestId().isEmpty()) {
-                featureLevel().require(Feature.SEND_OPTIONS, "a request id");
-            }
             route(caller, send, callback).start(send.property(PropertyNames.UNIQUE_KEY));
         } catch (RejectedException rejection) {
             callback.onRejected(rejection);

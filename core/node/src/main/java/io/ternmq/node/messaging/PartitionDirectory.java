@@ -8,7 +8,6 @@ import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.Callback;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.ClusterId;
 import io.ternmq.shard.catalog.Topic;
@@ -96,14 +95,10 @@ public final class PartitionDirectory {
 
     /** Throws the rejection that growing the topic to the total would get. */
     public void checkGrowth(TopicPartitions topic, int total) {
-        var unused = TopicTotals.grown(
-                topic.map(),
-                total,
-                new long[router.count()],
-                router.metadata().catalog().featureLevel());
+        var unused = TopicTotals.grown(topic.map(), total, new long[router.count()]);
     }
 
-    /** Returns the partition's current epoch; negative before the upgrade is finalized. */
+    /** Returns the partition's current epoch. */
     public int epoch(TopicPartitions topic, int partition) {
         return router.shard(topic.shard(partition))
                 .catalog()
@@ -170,22 +165,13 @@ public final class PartitionDirectory {
     }
 
     /**
-     * Returns the id that the data got when it was created; empty until this node {@linkplain #knowsFeatureLevel knows}.
+     * Returns the id that the data got when it was created; empty until this node has applied the first entry of the metadata.
      *
      * @param otherwise for data that was created without one
      */
     public Optional<String> clusterId(String otherwise) {
-        return knowsFeatureLevel()
+        return router.metadata().catalog().position() > 0
                 ? Optional.of(router.metadata().catalog().table().getOrDefault(ClusterId.KEY, otherwise))
                 : Optional.empty();
-    }
-
-    public FeatureLevel featureLevel() {
-        return router.metadata().catalog().featureLevel();
-    }
-
-    /** Returns false until this node has applied the first entry of the metadata, with which a new cluster gets its level. */
-    public boolean knowsFeatureLevel() {
-        return router.metadata().catalog().position() > 0;
     }
 }

@@ -106,16 +106,8 @@ final class PriorityRanking {
         calls.add(shard.call(
                 caller,
                 new FindDeliverableQueues(query),
-                Callback.<FindDeliverableQueues.Found>of(found -> onResponse(shard, found.queueIds()), rejection -> {
-                    // A leader of an earlier version would never be chosen while another shard has messages.
-                    if (!isEnded && rejection.isUnknownRequest()) {
-                        silent.clear();
-                        candidates.clear();
-                        finish();
-                    } else {
-                        onResponse(shard, List.of());
-                    }
-                })));
+                Callback.<FindDeliverableQueues.Found>of(
+                        found -> onResponse(shard, found.queueIds()), rejection -> onResponse(shard, List.of()))));
     }
 
     private void onResponse(ShardHandle shard, List<Integer> queueIds) {

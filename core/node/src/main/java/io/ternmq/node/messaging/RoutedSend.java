@@ -57,8 +57,7 @@ final class RoutedSend implements Callback<Sent> {
     void start(@Nullable String clientsId) {
         JobRequest job = send.options().job();
         if (job != null) {
-            JobRequest.requireSupported(
-                    send.topic(), router.metadata().catalog().featureLevel());
+            JobRequest.requireSupported(send.topic());
             storeByKey(layout -> chooser.byJobKey(layout, job.key()));
             return;
         }

@@ -5,7 +5,6 @@ import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.broker.send.DuplicateLookup;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
-import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.limit.Owner;
@@ -25,7 +24,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -142,10 +140,12 @@ final class ShardDuplicates implements DuplicateLookup {
         private void attempt() {
             ids.forEach(id -> reserved.merge(id, 1, Integer::sum));
             var request = FindDuplicates.of(key.topic, ids);
-            Map<String, CompletableFuture<Optional<FindDuplicates.Duplicates>>> responses = new LinkedHashMap<>();
+            Map<String, CompletableFuture<FindDuplicates.Duplicates>> responses = new LinkedHashMap<>();
             for (int number = 0; number < router.count() && !ids.isEmpty(); number++) {
                 if (number != shard.number() && shards.get(number)) {
-                    responses.put(router.shard(number).brokerName(), ask(router.shard(number), request));
+                    responses.put(
+                            router.shard(number).brokerName(),
+                            node.callAsync(router.shard(number), node.internalCaller(), request));
                 }
             }
             var unused = CompletableFuture.allOf(responses.values().toArray(CompletableFuture<?>[]::new))
@@ -159,23 +159,20 @@ final class ShardDuplicates implements DuplicateLookup {
                     }));
         }
 
-        private void onResponses(Map<String, CompletableFuture<Optional<FindDuplicates.Duplicates>>> responses) {
+        private void onResponses(Map<String, CompletableFuture<FindDuplicates.Duplicates>> responses) {
             Map<MessageId, OtherShardOriginal> found = new HashMap<>();
             boolean isComplete = true;
             for (var response : responses.entrySet()) {
-                FindDuplicates.Duplicates duplicates =
-                        response.getValue().join().orElse(null);
-                if (duplicates != null) {
-                    int asked = shards.cardinality();
-                    IntStream.range(0, duplicates.shardCount())
-                            .filter(number -> !duplicates.unusedShards().contains(number))
-                            .forEach(shards::set);
-                    isComplete &= !duplicates.isContended() && shards.cardinality() == asked;
-                    var broker = new OtherBroker(response.getKey(), duplicates.storeHost());
-                    for (FindDuplicates.OriginalMessage original : duplicates.originals()) {
-                        MessageId id = ids.get(original.index());
-                        found.put(id, new OtherShardOriginal(broker, original.toEntry(id)));
-                    }
+                FindDuplicates.Duplicates duplicates = response.getValue().join();
+                int asked = shards.cardinality();
+                IntStream.range(0, duplicates.shardCount())
+                        .filter(number -> !duplicates.unusedShards().contains(number))
+                        .forEach(shards::set);
+                isComplete &= !duplicates.isContended() && shards.cardinality() == asked;
+                var broker = new OtherBroker(response.getKey(), duplicates.storeHost());
+                for (FindDuplicates.OriginalMessage original : duplicates.originals()) {
+                    MessageId id = ids.get(original.index());
+                    found.put(id, new OtherShardOriginal(broker, original.toEntry(id)));
                 }
             }
             if (isComplete) {
@@ -210,16 +207,5 @@ final class ShardDuplicates implements DuplicateLookup {
         private void release() {
             ids.forEach(id -> reserved.computeIfPresent(id, (same, count) -> count == 1 ? null : count - 1));
         }
-    }
-
-    /** The result is empty if the leader runs an older version, which deduplicates only within its own shard. */
-    private CompletableFuture<Optional<FindDuplicates.Duplicates>> ask(ShardHandle other, FindDuplicates request) {
-        return node.callAsync(other, node.internalCaller(), request)
-                .thenApply(Optional::of)
-                .exceptionallyCompose(failure -> other.isLeaderOutdated()
-                                || (failure.getCause() instanceof RejectedException rejection
-                                        && rejection.isUnknownRequest())
-                        ? CompletableFuture.completedFuture(Optional.empty())
-                        : CompletableFuture.failedFuture(failure));
     }
 }

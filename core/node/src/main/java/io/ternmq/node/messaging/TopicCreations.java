@@ -97,9 +97,6 @@ final class TopicCreations {
         var unused = node.callAsync(node.router().metadata(), creator, request).whenComplete((created, failure) -> {
             if (failure == null) {
                 awaitReplication(key, POLLS_MAX);
-            } else if (node.router().metadata().isLeaderOutdated()
-                    || (failure instanceof RejectedException rejection && rejection.isUnknownRequest())) {
-                end(key, null); // this shard then answers as in the older version
             } else if (failure instanceof RejectedException rejection && !isTransient(rejection.errorCode())) {
                 end(key, rejection);
             } else {

@@ -5,19 +5,16 @@ import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.PeerShard;
 import io.ternmq.node.Caller;
 import io.ternmq.node.LocalShard;
-import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardIdentity;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.protocol.attribute.MessageType;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.partition.PartitionMap;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.legacy.ReplicaVersions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -132,8 +129,7 @@ public final class TopicRoutes {
      */
     private List<ShardRoute> others(String name, @Nullable Topic shared) {
         boolean isTemplate = name.equals(Names.TEMPLATE_TOPIC);
-        // A leader of an older version rejects a send that needs the metadata shard to create its topic.
-        if (isTemplate && (local(name) == null || !router.shards().stream().allMatch(TopicRoutes::isUpgraded))) {
+        if (isTemplate && local(name) == null) {
             return List.of();
         }
         int newShardCount = isTemplate ? router.metadata().catalog().shardCount() : 0;
@@ -161,10 +157,6 @@ public final class TopicRoutes {
         return routes;
     }
 
-    private static boolean isUpgraded(ShardHandle shard) {
-        return !shard.isReplicated() || ReplicaVersions.levelOf(shard.catalog()).has(Feature.PARTITION_FENCES);
-    }
-
     /** Returns the configuration that a topic has, or will soon have, in a shard. */
     private static @Nullable TopicConfig config(@Nullable Topic shared, @Nullable Topic own) {
         return shared != null ? shared.config() : own == null ? null : own.config();
@@ -181,11 +173,6 @@ public final class TopicRoutes {
     /** Returns false while an operator has withdrawn this shard from the producers' routes. */
     public boolean offersWrites() {
         return broker.writes().isOpen();
-    }
-
-    /** Returns whether every node follows the feature, so that clients may rely on it. */
-    public boolean offers(Feature feature) {
-        return broker.shard().featureLevel().has(feature);
     }
 
     public boolean exists(String topic) {

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 /** The link to a shard's leader. It reconnects until it is closed. Thread-safe. */
 public final class RemoteLeader implements ShardLeader, AutoCloseable {
     private static final long RECONNECT_MS = 200;
-    private static final long PROBE_OUTDATED_MS = 5_000;
     /** How long the stream stays open after {@link #close}, so that a former leader can finish its calls. */
     private static final long LINGER_MS = 2_000;
 
@@ -30,7 +29,6 @@ public final class RemoteLeader implements ShardLeader, AutoCloseable {
     private final CallerLoop timers;
     private final int silentPingsMax;
     private volatile @Nullable RpcLink link;
-    private volatile boolean isOutdated;
     private volatile boolean isClosed;
 
     private RemoteLeader(
@@ -81,15 +79,8 @@ public final class RemoteLeader implements ShardLeader, AutoCloseable {
         }
     }
 
-    private void onLinkEnd(boolean isUnsupported) {
-        isOutdated = isUnsupported;
-        timers.later(isUnsupported ? PROBE_OUTDATED_MS : RECONNECT_MS, this::reconnect);
-    }
-
-    @Override
-    public boolean isOutdated() {
-        RpcLink current = link;
-        return isOutdated && (current == null || !current.isReady());
+    private void onLinkEnd() {
+        timers.later(RECONNECT_MS, this::reconnect);
     }
 
     @Override
@@ -137,7 +128,7 @@ public final class RemoteLeader implements ShardLeader, AutoCloseable {
         isClosed = true;
         RpcLink current = link;
         if (current != null) {
-            current.onEnd(false);
+            current.onEnd();
         }
     }
 }

@@ -2,12 +2,10 @@ package io.ternmq.node.rpc;
 
 import io.ternmq.broker.account.ForwardedLogin;
 import io.ternmq.protocol.codec.RecordCodec;
-import io.ternmq.protocol.legacy.UnknownRequestText;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.net.FrameStream;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
-import org.jspecify.annotations.Nullable;
 
 /** The frames of the inter-node RPC, encoded by {@link RecordCodec}. Their names and components are the wire format. */
 @SuppressWarnings("ArrayRecordComponent") // frames are never compared
@@ -43,21 +41,14 @@ sealed interface RpcFrame {
      */
     record Result(long id, byte[] value, boolean needsConfirm, long position) implements RpcFrame {}
 
-    /** @param isUnknownRequest null from a leader of version 0.2 or older */
-    record Rejected(
-            long id,
-            ErrorCode code,
-            String detail,
-            @Nullable Boolean isUnknownRequest) implements RpcFrame {
+    /** @param isUnknownRequest never null; boxed, because that is its released form */
+    record Rejected(long id, ErrorCode code, String detail, Boolean isUnknownRequest) implements RpcFrame {
         Rejected(long id, RejectedException rejection) {
             this(id, rejection.errorCode(), rejection.detail(), rejection.isUnknownRequest());
         }
 
         RejectedException toException() {
-            return new RejectedException(
-                    code,
-                    detail,
-                    isUnknownRequest == null ? UnknownRequestText.matches(code, detail) : isUnknownRequest);
+            return new RejectedException(code, detail, isUnknownRequest);
         }
     }
 

@@ -55,7 +55,7 @@ final class RpcLink implements FrameStream.Listener {
     private final CallerLoop timers;
     private final Limit forwarded;
     private final int silentPingsMax;
-    private final Consumer<Boolean> onEnd;
+    private final Runnable onEnd;
     private final Map<Long, RemoteCall<?>> pending = new ConcurrentHashMap<>();
     private final AtomicLong lastId = new AtomicLong();
     private final AtomicLong pendingBytes = new AtomicLong();
@@ -80,7 +80,7 @@ final class RpcLink implements FrameStream.Listener {
             CallerLoop timers,
             int silentPingsMax,
             Limit forwarded,
-            Consumer<Boolean> onEnd) {
+            Runnable onEnd) {
         this.forwarded = forwarded;
         this.silentPingsMax = silentPingsMax;
         this.brokerName = brokerName;
@@ -100,7 +100,7 @@ final class RpcLink implements FrameStream.Listener {
             tick();
         } catch (RuntimeException e) {
             LOG.warn("Cannot connect to the leader of {}: {}", brokerName, e.toString());
-            onEnd(false);
+            onEnd();
         }
     }
 
@@ -129,7 +129,7 @@ final class RpcLink implements FrameStream.Listener {
                         brokerName,
                         silentPingsMax * RpcFrame.PING_MS);
             }
-            onEnd(false);
+            onEnd();
         } else if (!hasEnded.get()) {
             send(new RpcFrame.Ping(0));
             timers.later(RpcFrame.PING_MS, this::tick);
@@ -206,7 +206,7 @@ final class RpcLink implements FrameStream.Listener {
             frame = RecordCodec.decode(bytes, RpcFrame.class);
         } catch (IllegalArgumentException malformed) {
             LOG.warn("Closing the stream to the leader of {}: {}", brokerName, malformed.getMessage());
-            onEnd(false);
+            onEnd();
             return;
         }
         silentPings.set(0);
@@ -225,7 +225,7 @@ final class RpcLink implements FrameStream.Listener {
     }
 
     @Override
-    public void onEnd(boolean isUnsupported) {
+    public void onEnd() {
         if (hasEnded.getAndSet(true)) {
             return;
         }
@@ -235,7 +235,7 @@ final class RpcLink implements FrameStream.Listener {
         }
         String detail = "the connection to the leader of " + brokerName + " ended during the request";
         pending.keySet().stream().sorted().forEach(id -> complete(id, call -> call.callback.onUnknown(detail)));
-        onEnd.accept(isUnsupported);
+        onEnd.run();
     }
 
     /** Confined to the caller's event loop. */

@@ -9,7 +9,6 @@ import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.codec.RecordCodec;
-import io.ternmq.protocol.legacy.UnknownRequestText;
 import io.ternmq.protocol.limit.MemoryLimit;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.HostAddress;
@@ -79,7 +78,7 @@ final class RpcSession implements FrameStream.Listener {
     }
 
     @Override
-    public void onEnd(boolean isUnsupported) {
+    public void onEnd() {
         loop.execute(this::end);
     }
 
@@ -107,7 +106,7 @@ final class RpcSession implements FrameStream.Listener {
         } catch (IllegalArgumentException e) {
             throw new RejectedException(
                     ErrorCode.FAILED,
-                    "the leader of " + handle.brokerName() + UnknownRequestText.MARKER + e.getMessage(),
+                    "the leader of " + handle.brokerName() + " may run another version: " + e.getMessage(),
                     true);
         }
     }

@@ -68,9 +68,6 @@ final class MessagingFixture implements AutoCloseable {
     /** The shards whose links never respond. */
     final Set<Integer> frozen = ConcurrentHashMap.newKeySet();
 
-    /** The shards whose leaders reject the requests that the released version lacks. */
-    final Set<Integer> released = ConcurrentHashMap.newKeySet();
-
     /** The requests that the links have carried. */
     final List<ShardRequest<?>> requests = new CopyOnWriteArrayList<>();
 
@@ -256,10 +253,6 @@ final class MessagingFixture implements AutoCloseable {
             assertThat(leader.requestType(request.getClass().getSimpleName())).isEqualTo(request.getClass());
             requests.add(request);
             if (frozen.contains(shard.number())) {
-                return () -> {};
-            }
-            if (released.contains(shard.number()) && request instanceof FindDeliverableQueues) {
-                callback.onRejected(new RejectedException(ErrorCode.FAILED, "unknown request", true));
                 return () -> {};
             }
             Consumer<R> respond = result -> {

@@ -167,16 +167,6 @@ final class PriorityReceiveTest {
     }
 
     @Test
-    void aShardOfTheReleasedVersionStillDelivers() {
-        createTopic("PRIORITY");
-        node.released.add(1);
-        send(0, 1, 1, 1, 1);
-        send(1, 7);
-
-        assertThat(receiveEach(SHARDS, 1)).containsExactlyInAnyOrder(7, 1, 1);
-    }
-
-    @Test
     void anIdleReceiveWaitsForAMessage() {
         createTopic("PRIORITY");
         CompletableFuture<List<Integer>> received = receive(1, 30_000);

@@ -23,12 +23,10 @@ import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.protocol.access.PasswordHashing;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.SecretKeys;
-import io.ternmq.protocol.codec.RecordCodec;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.net.FrameStream;
 import io.ternmq.protocol.request.Callback;
-import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
@@ -55,7 +53,6 @@ class RpcTest {
     private Journal journal;
     private ShardHandle handle;
     private Wire wire;
-    private boolean isLeaderOld;
     private long electionTimeoutMs = 1_000;
 
     /** What the leader did. */
@@ -136,8 +133,8 @@ class RpcTest {
         }
 
         void reset() {
-            origin.onEnd(false);
-            session.onEnd(false);
+            origin.onEnd();
+            session.onEnd();
         }
     }
 
@@ -173,9 +170,6 @@ class RpcTest {
 
     private FrameStream connect(FrameStream.Listener origin) {
         wire = new Wire(origin);
-        if (isLeaderOld) {
-            origin.onEnd(true);
-        }
         return wire.end(true);
     }
 
@@ -234,20 +228,7 @@ class RpcTest {
     }
 
     @Test
-    void releasedNodesAndThisOneRecognizeEachOthersUnknownRequests() {
-        record Rejected(long id, ErrorCode code, String detail) {}
-        String text = "the leader of broker-a may run another version: request: Unregistered";
-        byte[] ofReleased = RecordCodec.encode(new Rejected(1, ErrorCode.FAILED, text));
-
-        assertThat(RecordCodec.decode(ofReleased, RpcFrame.Rejected.class)
-                        .toException()
-                        .isUnknownRequest())
-                .isTrue();
-        var unflagged = new RpcFrame.Rejected(1, new RejectedException(ErrorCode.FAILED, text));
-        assertThat(unflagged.toException().isUnknownRequest()).isFalse();
-        assertThat(RecordCodec.decode(RecordCodec.encode(unflagged), Rejected.class)
-                        .detail())
-                .isEqualTo(text);
+    void anUnknownRequestIsRejectedAsSuch() {
 
         call(new Unregistered());
         time.run(0);
@@ -407,14 +388,5 @@ class RpcTest {
         time.run(3 * RpcFrame.PING_MS);
 
         assertThat(handle.hasCaughtUp()).isFalse();
-    }
-
-    @Test
-    void anOldLeaderIsNamedAtOnce() {
-        isLeaderOld = true;
-        follow();
-        call(new Echo("a"));
-        assertThat(handle.isLeaderOutdated()).isTrue();
-        assertThat(outcomes).singleElement().asString().contains("STOPPED", "runs an earlier version");
     }
 }

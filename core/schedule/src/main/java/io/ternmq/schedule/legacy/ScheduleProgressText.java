@@ -1,7 +1,7 @@
 package io.ternmq.schedule.legacy;
 
 import io.ternmq.admin.LastRun;
-import io.ternmq.protocol.legacy.LegacyText;
+import io.ternmq.protocol.legacy.TextForm;
 import io.ternmq.schedule.ScheduleProgress;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A schedule's progress in the format of message properties. */
-public final class ScheduleProgressText implements LegacyText<ScheduleProgress> {
+public final class ScheduleProgressText implements TextForm<ScheduleProgress> {
     @Override
     public String format(ScheduleProgress value) {
         LastRun last = value.last();

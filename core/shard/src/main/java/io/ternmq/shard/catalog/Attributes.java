@@ -1,7 +1,6 @@
 package io.ternmq.shard.catalog;
 
 import io.ternmq.admin.common.FairAttributes;
-import io.ternmq.admin.common.FairPolicy;
 import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.attribute.CompactionSettings;
 import io.ternmq.protocol.attribute.Priority;
@@ -11,8 +10,6 @@ import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.receive.Ordering;
-import io.ternmq.protocol.upgrade.Feature;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -56,25 +53,9 @@ public final class Attributes {
                 : retentionProblem(topic.withAttributes(RetentionAliases.resolve(topic.attributes(), current)));
     }
 
-    /**
-     * Returns a valid topic as it is stored; see {@link TopicSetting#stored} and {@link RetentionAliases}.
-     *
-     * @throws io.ternmq.protocol.request.RejectedException if a changed attribute needs a higher feature level
-     */
-    public static TopicConfig stored(TopicConfig topic, Map<String, String> current, FeatureLevel level) {
+    /** Returns a valid topic as it is stored; see {@link TopicSetting#stored} and {@link RetentionAliases}. */
+    public static TopicConfig stored(TopicConfig topic, Map<String, String> current) {
         Map<String, String> attributes = new TreeMap<>(topic.attributes());
-        attributes.forEach((name, value) -> {
-            // Version 0.1 reads a policy that is not a single word as DELETE.
-            boolean isNew = name.equals(TopicSetting.CLEANUP_POLICY.key())
-                    ? !value.chars().allMatch(Character::isLetter)
-                    : TopicSetting.isKafkas(name);
-            if (isNew && !value.equals(current.get(name))) {
-                level.require(Feature.KAFKA_TOPIC_SETTINGS, name + ": " + value);
-            }
-            if (name.equals(TopicSetting.ERASURE_REQUIRED.key()) && !value.equals(current.get(name))) {
-                level.require(Feature.OPTIONAL_ERASURE, name + ": " + value);
-            }
-        });
         attributes.replaceAll(TopicSetting::stored);
         return topic.withAttributes(RetentionAliases.resolve(attributes, current));
     }
@@ -114,17 +95,6 @@ public final class Attributes {
     public static @Nullable String problem(GroupConfig group, Map<String, String> current) {
         String problem = firstProblem(group.attributes(), current, Attributes::groupProblem);
         return problem != null ? problem : FairAttributes.problem(group.attributes());
-    }
-
-    /** @throws io.ternmq.protocol.request.RejectedException if an older node would ignore one of the attributes */
-    public static void requireLevel(GroupConfig group, FeatureLevel level) {
-        if (ShareGroupAttributes.readsUncommitted(group.attributes())) {
-            level.require(Feature.UNCOMMITTED_LEASES, ShareGroupAttributes.ISOLATION + ": read_uncommitted");
-        }
-        String header = group.attributes().get(FairPolicy.HEADER);
-        if (header != null) {
-            level.require(Feature.FAIR_KEYS, FairPolicy.HEADER + ": " + header);
-        }
     }
 
     private static @Nullable String firstProblem(

@@ -10,7 +10,6 @@ import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.state.StateType;
 import io.ternmq.protocol.state.StateValue;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.legacy.AddedShardText;
 import java.util.Collection;
@@ -133,11 +132,9 @@ public final class Catalog {
         return copy != null && isAhead ? Objects.requireNonNullElse(copy.map(), map) : map;
     }
 
-    /** Returns what other shards store of the topic; null at a level at which they cannot. */
-    public Partitioning.@Nullable EncodedPartitioning sharedPartitioning(Topic topic) {
-        return featureLevel().has(Feature.PARTITION_MAPS)
-                ? topic.partitioning().withMap(storedPartitionMap(topic)).encode()
-                : null;
+    /** Returns what other shards store of the topic. */
+    public Partitioning.EncodedPartitioning sharedPartitioning(Topic topic) {
+        return topic.partitioning().withMap(storedPartitionMap(topic)).encode();
     }
 
     /** Returns the shard count of new topics; 0 if none is stored. Call it on the metadata shard's catalog. */
@@ -161,9 +158,7 @@ public final class Catalog {
 
     /** Returns the epochs of one of this shard's queues. */
     public EpochHistory epochs(String topic, int queueId) {
-        return featureLevel().has(Feature.PARTITION_EPOCHS)
-                ? EpochPage.history(table, topic, queueId)
-                : EpochHistory.NONE;
+        return EpochPage.history(table, topic, queueId);
     }
 
     /** Returns the group's configuration, or null if the group was never configured or used. */

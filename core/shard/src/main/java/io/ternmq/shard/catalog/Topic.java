@@ -8,8 +8,6 @@ import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.Fences;
 import io.ternmq.protocol.partition.PartitionMap;
-import io.ternmq.protocol.upgrade.Feature;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -71,8 +69,8 @@ public final class Topic {
     }
 
     /** Returns whether the log cleaner compacts the topic. Other compacted topics wait for the server's retention. */
-    public boolean isCleaned(FeatureLevel level) {
-        return compaction != null && level.has(Feature.LOG_CLEANER) && !Names.isInternalTopic(name());
+    public boolean isCleaned() {
+        return compaction != null && !Names.isInternalTopic(name());
     }
 
     public SendRules sendRules() {

@@ -15,8 +15,8 @@ import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
-import io.ternmq.shard.legacy.LegacyState;
 import io.ternmq.shard.record.ControlRecord;
+import io.ternmq.shard.record.StateChanged;
 import io.ternmq.shard.state.PendingProgress;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.state.StateWrite;
@@ -57,7 +57,9 @@ public interface Decision {
     long minOffset(int queueNo);
 
     /** Returns the level of the formats that the command may write. */
-    FeatureLevel featureLevel();
+    default FeatureLevel featureLevel() {
+        return state().featureLevel();
+    }
 
     /** Returns whether a client may write that many bytes; if not, the command has been rejected. */
     boolean admitsWrite(Command command, long bytes);
@@ -145,7 +147,7 @@ public interface Decision {
     /** Deletes a row of the state table, if it existed before the command. */
     default void delete(StateKey<?> key) {
         if (state().table().contains(key)) {
-            append(LegacyState.delete(key.id(), featureLevel()));
+            append(new StateChanged(key.id(), null));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.ternmq.shard.command;
 
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.state.ErasureState;
 
@@ -16,17 +15,13 @@ public final class ErasureRequests {
     }
 
     private static void onDeletion(Decision decision) {
-        if (decision.featureLevel().has(Feature.FREED_RANGES)) {
-            store(decision, ErasureState.of(decision.state()).afterDeletion(decision.nowMs()));
-        }
+        store(decision, ErasureState.of(decision.state()).afterDeletion(decision.nowMs()));
     }
 
     /** Call when a copy of a deleted message is dropped only now, since a pass may have taken it for live. */
     public static void onCopyDropped(Decision decision) {
-        if (decision.featureLevel().has(Feature.FREED_RANGES)) {
-            decision.put(TopicDeletion.RETENTION_UNTIL, TopicDeletion.OPEN);
-            onDeletion(decision);
-        }
+        decision.put(TopicDeletion.RETENTION_UNTIL, TopicDeletion.OPEN);
+        onDeletion(decision);
     }
 
     public static void store(Decision decision, ErasureState erasure) {

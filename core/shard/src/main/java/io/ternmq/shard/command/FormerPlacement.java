@@ -27,7 +27,7 @@ record FormerPlacement(List<Integer> queues, long deletedMs) {
         ShardCount shards = decision.state().shardCount();
         PartitionMap map = shards.mapOf(deleted);
         int queues = deleted.config().writeQueues();
-        if (map != null && TopicChanges.hasRecords(decision) && map.activeCount(queues) < shards.latest() * queues) {
+        if (map != null && map.activeCount(queues) < shards.latest() * queues) {
             List<Integer> counts = IntStream.range(0, shards.latest())
                     .mapToObj(shard -> map.queueCount(shard, queues))
                     .toList();

@@ -3,7 +3,6 @@ package io.ternmq.shard.command;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.AddedShard;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.ShardCount;
@@ -13,7 +12,6 @@ import io.ternmq.shard.state.TopicTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /** Decides the records that change the {@link ShardCount}. Metadata shard only. */
 public final class ShardCountChanges {
@@ -31,18 +29,10 @@ public final class ShardCountChanges {
             return true;
         }
         decision.requireSpace(Decision.RECORDS_BYTES);
-        if (stored.latest() == 0
-                && count > 1
-                && decision.featureLevel().has(Feature.ONLINE_GROWTH)
-                && !spread(decision, count)) {
+        if (stored.latest() == 0 && count > 1 && !spread(decision, count)) {
             return false;
         }
-        if (TopicChanges.hasRecords(decision)) {
-            decision.put(ShardCount.KEY, new ShardCount(stored.first() == 0 ? count : stored.first(), count));
-        } else {
-            TopicTable topics = decision.state().topics();
-            topics.legacy().setShardCount(topics.createdQueueCount(), count).forEach(decision::append);
-        }
+        decision.put(ShardCount.KEY, new ShardCount(stored.first() == 0 ? count : stored.first(), count));
         return true;
     }
 
@@ -57,20 +47,15 @@ public final class ShardCountChanges {
                 spreading.add(topic);
             }
         });
-        if (TopicChanges.hasRecords(decision)) {
-            return TopicChanges.appendSome(
-                    decision,
-                    spreading.stream()
-                            .map(topic -> TopicPut.of(
-                                    fenced(decision, topic, PartitionMap.uniform(count, topic.queueCount()))))
-                            .iterator());
-        }
-        spreading.forEach(
-                topic -> topics.legacy().write(fenced(decision, topic, null)).forEach(decision::append));
-        return true;
+        return TopicChanges.appendSome(
+                decision,
+                spreading.stream()
+                        .map(topic ->
+                                TopicPut.of(fenced(decision, topic, PartitionMap.uniform(count, topic.queueCount()))))
+                        .iterator());
     }
 
-    private static Topic fenced(Decision decision, Topic topic, @Nullable PartitionMap map) {
+    private static Topic fenced(Decision decision, Topic topic, PartitionMap map) {
         return TopicChanges.changed(
                 decision,
                 topic.config(),

@@ -408,12 +408,11 @@ public final class StateCommands {
         rejectIfInvalid(Attributes.problem(
                 config, existing == null ? Map.of() : existing.config().attributes()));
         return Attributes.stored(
-                config, existing == null ? Map.of() : existing.config().attributes(), decision.featureLevel());
+                config, existing == null ? Map.of() : existing.config().attributes());
     }
 
     /**
-     * Creates or updates topics and groups, whose names differ, as part of another command. A command does not see the
-     * settings that it writes, so an earlier one must have called {@link TopicChanges#beginUnifiedMapping}.
+     * Creates or updates topics and groups, whose names differ, as part of another command.
      *
      * @param totals by name, the partition counts of the topics that are counted over all shards
      */
@@ -428,9 +427,7 @@ public final class StateCommands {
             rejectIfInvalid(problem == null ? null : "topic " + topic.name() + ": " + problem);
             int known = existing == null ? 0 : existing.queueCount();
             Integer total = totals.get(topic.name());
-            int shards = TopicChanges.hasRecords(decision)
-                    ? Math.max(1, decision.state().shardCount().latest())
-                    : 1;
+            int shards = Math.max(1, decision.state().shardCount().latest());
             int queues =
                     total == null ? topic.queueCount() : (Math.min(total, PartitionMap.TOTAL_MAX) - 1) / shards + 1;
             bytes += HeapBytes.ofTopic(topic, Math.max(known, queues)) - HeapBytes.of(existing);
@@ -440,7 +437,6 @@ public final class StateCommands {
             GroupConfig existing = decision.state().groups().get(group.name());
             String problem = Attributes.problem(group, existing == null ? Map.of() : existing.attributes());
             rejectIfInvalid(problem == null ? null : "group " + group.name() + ": " + problem);
-            Attributes.requireLevel(group, decision.featureLevel());
             bytes += HeapBytes.of(group) - HeapBytes.of(existing);
             bytes += existing == null ? HeapBytes.ofTopic(TopicTemplate.retryTopic(group), group.retryQueues()) : 0;
         }
@@ -523,7 +519,6 @@ public final class StateCommands {
             rejectIfBeingDeleted(decision, Deletion.Kind.GROUP_WITH_OFFSETS, config.name());
         }
         rejectIfInvalid(Attributes.problem(config, existing == null ? Map.of() : existing.attributes()));
-        Attributes.requireLevel(config, decision.featureLevel());
         decision.requireMemory(MemoryUse.METADATA, HeapBytes.of(config) - HeapBytes.of(existing));
         decision.state().groups().decidePut(config).ifPresent(record -> append(decision, record));
         return config;

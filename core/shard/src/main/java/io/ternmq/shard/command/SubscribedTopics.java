@@ -40,8 +40,8 @@ public final class SubscribedTopics {
                 || decision.state().groups().get(group) == null) {
             return;
         }
-        int freeCount = Settings.countMax(decision.featureLevel()) / TABLE_DIVISOR
-                - decision.state().table().count(GroupRows.SUBSCRIPTION);
+        int freeCount =
+                Settings.countMax() / TABLE_DIVISOR - decision.state().table().count(GroupRows.SUBSCRIPTION);
         long addedBytes = 0;
         for (String topic : topics) {
             var write = new StateWrite(decision.state(), GroupRows.SUBSCRIPTION.key(group, topic), true);

@@ -5,15 +5,12 @@ import io.ternmq.protocol.partition.Fences;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.Partitioning;
 import io.ternmq.shard.catalog.ShardCount;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.catalog.TopicPart;
-import io.ternmq.shard.record.ControlRecord;
-import io.ternmq.shard.record.SettingPut;
 import io.ternmq.shard.record.TopicPut;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.state.TopicTable;
@@ -71,12 +68,6 @@ public final class TopicChanges {
                         && map != null
                         && before.activeCount(config.writeQueues()) != map.activeCount(config.writeQueues()));
         boolean isFenced = movesKeys && definesTopic(decision, existing);
-        if (isFenced && !decision.featureLevel().has(Feature.PARTITION_FENCES)) {
-            throw new RejectedException(
-                    ErrorCode.BUSY,
-                    "the partition count of the topic '" + config.name() + "' cannot change while a node runs an"
-                            + " earlier version or has not reported its version, because keys would lose their order");
-        }
         int epoch = existing.fences().epoch() + (isFenced ? 1 : 0);
         Topic topic = changed(decision, config, existing.partitioning().withMap(map), existing.shard(), epoch);
         String problem = isFenced ? topic.fences().problem() : null;
@@ -100,10 +91,6 @@ public final class TopicChanges {
     public static Topic copy(
             Decision decision, TopicConfig config, @Nullable Partitioning shared, int shard, @Nullable Integer epoch) {
         Topic existing = decision.state().topics().get(config.name());
-        if (shared != null && !hasRecords(decision)) {
-            throw new RejectedException(
-                    ErrorCode.BUSY, "this shard has not reached the first shard's feature level yet");
-        }
         Partitioning own = existing == null
                 ? newPartitioning(decision, null)
                 : existing.partitioning().withMap(null);
@@ -146,7 +133,7 @@ public final class TopicChanges {
         boolean hasUnifiedQueues =
                 existing == null ? partitioning.isUnified() : existing.part().hasUnifiedQueues();
         var part = new TopicPart(partitioning, shard, queueCount, hasUnifiedQueues, fences(decision, existing, epoch));
-        return new Topic(config, topics.queueNosFor(config.name(), queueCount), part, !hasRecords(decision));
+        return new Topic(config, topics.queueNosFor(config.name(), queueCount), part, false);
     }
 
     private static Fences fences(Decision decision, @Nullable Topic existing, int epoch) {
@@ -182,34 +169,8 @@ public final class TopicChanges {
             throw new RejectedException(ErrorCode.TOO_LARGE, "the partitions of '" + topic.name() + "': " + problem);
         }
         decision.requireSpace((long) Decision.RECORDS_BYTES + bytes);
-        if (existing == null) {
-            beginUnifiedMapping(decision);
-        }
-        if (topic.isTranslated()) {
-            for (ControlRecord record : decision.state().topics().legacy().write(topic)) {
-                if (record instanceof SettingPut put) {
-                    StateCommands.putSetting(decision, put.key(), put.value());
-                } else {
-                    decision.append(record);
-                }
-            }
-        }
         decision.append(TopicPut.of(topic));
         return topic;
-    }
-
-    /** Makes new topics {@linkplain Partitioning#isUnified unified} at a level at which their records cannot say so. */
-    public static void beginUnifiedMapping(Decision decision) {
-        if (!hasRecords(decision)) {
-            TopicTable topics = decision.state().topics();
-            decision.requireSpace(Decision.RECORDS_BYTES);
-            topics.legacy().beginUnifiedMapping(topics.createdQueueCount()).forEach(decision::append);
-        }
-    }
-
-    /** Returns whether a topic's record holds its {@link TopicPart}. */
-    static boolean hasRecords(Decision decision) {
-        return decision.featureLevel().has(Feature.PARTITION_MAPS);
     }
 
     /** Appends as many of the topics as fit one command, and returns whether those were all. */

@@ -1,13 +1,10 @@
 package io.ternmq.shard.command;
 
 import io.ternmq.protocol.legacy.PartitionFormula;
-import io.ternmq.protocol.legacy.PartitionTotals;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.protocol.upgrade.Feature;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import java.util.Optional;
@@ -51,11 +48,16 @@ public final class TopicTotals {
 
     private static PartitionMap placed(Decision decision, TopicConfig config, int total) {
         long[] loads = loads(decision);
-        if (TopicChanges.hasRecords(decision) && !config.isPrioritized()) {
+        if (!config.isPrioritized()) {
             PartitionMap former = FormerPlacement.find(decision, config.name(), total);
             return former == null ? PartitionMap.placed(total, loads) : former;
         }
-        int shards = PartitionTotals.create(total, loads.length).shardCount();
+        // The partitions of a priority topic are its priorities, so each of its shards needs equally many.
+        PartitionMap.checkTotal(total);
+        int shards = loads.length;
+        while (total % shards != 0) {
+            shards--;
+        }
         return PartitionMap.uniform(shards, total / shards);
     }
 
@@ -65,9 +67,6 @@ public final class TopicTotals {
         if (map.shardLimit() > shardsMax) {
             throw new IllegalArgumentException("partition map: " + text + " (expected: one for " + total
                     + " partitions in at most " + shardsMax + " shards)");
-        }
-        if (PartitionFormula.of(map) == null) {
-            decision.featureLevel().require(Feature.PARTITION_MAPS, "partition map: " + text);
         }
         return map;
     }
@@ -101,7 +100,7 @@ public final class TopicTotals {
     private static Topic resize(Decision decision, Topic topic, TopicConfig config, int total) {
         PartitionMap before = mapOf(decision, topic);
         if (total > before.count()) {
-            PartitionMap map = grown(before, total, loads(decision), decision.featureLevel());
+            PartitionMap map = grown(before, total, loads(decision));
             return TopicChanges.put(decision, config.withQueues(map.queuesMax()), map);
         }
         int queues = 1;
@@ -124,10 +123,9 @@ public final class TopicTotals {
      * @param loads see {@link PartitionMap#placed}
      * @throws RejectedException if it cannot
      */
-    public static PartitionMap grown(PartitionMap map, int total, long[] loads, FeatureLevel level) {
+    public static PartitionMap grown(PartitionMap map, int total, long[] loads) {
         requireMore(total, map.count());
-        PartitionMap grown = checked(() -> map.grownTo(total, loads));
-        return level.has(Feature.PARTITION_MAPS) ? grown : PartitionTotals.grow(map, total, loads.length, level);
+        return checked(() -> map.grownTo(total, loads));
     }
 
     private static void requireMore(int total, int present) {

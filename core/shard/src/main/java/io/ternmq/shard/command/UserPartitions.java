@@ -9,7 +9,6 @@ import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.state.StateType;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.state.StateWrite;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +47,7 @@ public final class UserPartitions {
             int before = partitionCount(decision, topic);
             return () -> {
                 int added = partitionCount(decision, topic) - before;
-                if (added > 0 && decision.featureLevel().has(Feature.USER_QUOTAS)) {
+                if (added > 0) {
                     add(
                             decision,
                             ROWS.key(quota == null ? user.name() : quota.holder(), topic),

@@ -113,7 +113,7 @@ public final class LogCleaner {
         Map<Integer, DirtyRange> current = new HashMap<>();
         Queue<DirtyRange> examined = new ArrayDeque<>();
         state.topics().forEach(topic -> {
-            for (int queueId = 0; topic.isCleaned(state.featureLevel()) && queueId < topic.queueCount(); queueId++) {
+            for (int queueId = 0; topic.isCleaned() && queueId < topic.queueCount(); queueId++) {
                 long end = log.queues().maxOffset(topic.queueNo(queueId));
                 if (end > 0) {
                     DirtyRange range = range(topic, queueId);

@@ -101,7 +101,7 @@ public final class DueDelivery {
         String topicName = properties.getOrDefault(PropertyNames.REAL_TOPIC, "");
         Topic topic = decision.state().topics().get(topicName);
         int queueId = Destination.queueId(properties, topic);
-        int shard = ForwardQueues.destination(properties, topic, decision.featureLevel());
+        int shard = ForwardQueues.destination(properties, topic);
         properties.remove(PropertyNames.REAL_QUEUE_ID);
         boolean hasPayer = properties.remove(PropertyNames.PAYER) != null;
         OrderingKey.markJob(properties);

@@ -8,8 +8,6 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateType;
-import io.ternmq.protocol.upgrade.Feature;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Destination;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
@@ -51,8 +49,8 @@ public final class ForwardQueues {
      *
      * @param topic null if it does not exist
      */
-    public static int destination(Map<String, String> properties, @Nullable Topic topic, FeatureLevel level) {
-        if (topic == null || !level.has(Feature.FORWARDING)) {
+    public static int destination(Map<String, String> properties, @Nullable Topic topic) {
+        if (topic == null) {
             return -1;
         }
         int shard = Destination.shard(properties, topic);

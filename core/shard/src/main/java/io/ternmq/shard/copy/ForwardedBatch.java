@@ -8,7 +8,6 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateType;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Destination;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
@@ -72,7 +71,6 @@ public record ForwardedBatch(
         if (records.isEmpty() || !mark.equals(expected)) {
             return new ForwardResult(mark, List.of());
         }
-        decision.featureLevel().require(Feature.FORWARDING, "a message from another shard");
         decision.requireSpace(Decision.RECORDS_BYTES
                 + records.stream().mapToLong(bytes -> bytes.length).sum());
         routes.forEach((name, route) -> {
@@ -96,7 +94,7 @@ public record ForwardedBatch(
         String name = DueDelivery.topicOf(record);
         Topic routing = Objects.requireNonNull(
                 decision.state().topics().get(ForwardQueues.routingTopic(name, properties::get)));
-        int onward = ForwardQueues.destination(properties, routing, decision.featureLevel());
+        int onward = ForwardQueues.destination(properties, routing);
         if (onward >= 0) { // its key has moved again
             EncodedMessage copy =
                     copier.copyWithFallback(record, ForwardQueues.toShard(onward, name, record, properties));

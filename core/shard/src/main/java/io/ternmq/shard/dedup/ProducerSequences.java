@@ -7,7 +7,6 @@ import io.ternmq.protocol.limit.Overdraft;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProducerSequence;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.EpochPage;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
@@ -73,12 +72,6 @@ public final class ProducerSequences {
      * that all earlier batches are stored too.
      */
     private void checkUnknown(Decision decision, ProducerSequence sequence, boolean isRetry) {
-        // Existing state proves the upgrade even if a replica is down.
-        if (decision.state().producers().isEmpty() && !decision.featureLevel().has(Feature.PRODUCER_STATE)) {
-            throw new RejectedException(
-                    ErrorCode.BUSY,
-                    "idempotent producers: a replica is down or runs an earlier version; upgrade all replicas, and let them run at the same time once");
-        }
         if (sequence.first() != 0 && !isRetry) {
             throw new RejectedException(
                     ErrorCode.UNKNOWN_PRODUCER,

@@ -3,19 +3,10 @@ package io.ternmq.shard.legacy;
 import io.ternmq.protocol.legacy.LegacyText;
 import io.ternmq.shard.catalog.AddedShard;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** {@code NUMBER,ID=ADDRESS,ID=ADDRESS}. */
 public final class AddedShardText implements LegacyText<AddedShard> {
-    @Override
-    public String format(AddedShard value) {
-        StringBuilder text = new StringBuilder().append(value.number());
-        new TreeMap<>(value.founders())
-                .forEach(
-                        (id, address) -> text.append(',').append(id).append('=').append(address));
-        return text.toString();
-    }
 
     @Override
     public AddedShard parse(List<String> names, String text) {

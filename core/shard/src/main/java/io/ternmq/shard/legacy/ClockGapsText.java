@@ -4,17 +4,9 @@ import io.ternmq.protocol.legacy.LegacyText;
 import io.ternmq.shard.ClockGaps;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** The time of writing, then the end and the length of each gap, joined by spaces. */
 public final class ClockGapsText implements LegacyText<ClockGaps> {
-    @Override
-    public String format(ClockGaps value) {
-        return value.writtenMs()
-                + value.gaps().stream()
-                        .map(gap -> " " + gap.endMs() + " " + gap.ms())
-                        .collect(Collectors.joining());
-    }
 
     @Override
     public ClockGaps parse(List<String> names, String text) {

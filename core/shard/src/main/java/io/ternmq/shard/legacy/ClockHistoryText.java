@@ -6,10 +6,6 @@ import java.util.List;
 
 /** The text that a backup's manifest also has. */
 public final class ClockHistoryText implements LegacyText<ClockHistory> {
-    @Override
-    public String format(ClockHistory value) {
-        return value.text();
-    }
 
     @Override
     public ClockHistory parse(List<String> names, String text) {

@@ -4,18 +4,9 @@ import io.ternmq.protocol.legacy.LegacyText;
 import io.ternmq.protocol.legacy.LegacyWords;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** A list of records, each on a line of {@link LegacyWords}. */
-public record LegacyLines<V, E>(Class<E> lineType, Function<V, List<E>> lines, Function<List<E>, V> ofLines)
-        implements LegacyText<V> {
-
-    @Override
-    public String format(V value) {
-        return lines.apply(value).stream()
-                .map(new LegacyWords<>(lineType)::format)
-                .collect(Collectors.joining("\n"));
-    }
+public record LegacyLines<V, E>(Class<E> lineType, Function<List<E>, V> ofLines) implements LegacyText<V> {
 
     @Override
     public V parse(List<String> names, String text) {

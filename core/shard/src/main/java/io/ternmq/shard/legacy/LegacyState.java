@@ -3,8 +3,6 @@ package io.ternmq.shard.legacy;
 import io.ternmq.protocol.legacy.LegacyKeys;
 import io.ternmq.protocol.state.StateId;
 import io.ternmq.protocol.state.StateValue;
-import io.ternmq.protocol.upgrade.Feature;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.SettingDeleted;
 import io.ternmq.shard.record.SettingPut;
@@ -33,9 +31,5 @@ public final class LegacyState {
 
     public static ControlRecord put(StateId id, StateValue value) {
         return isEntry(value) ? new SettingPut(LegacyKeys.keyOf(id), value.text()) : new StateChanged(id, value);
-    }
-
-    public static ControlRecord delete(StateId id, FeatureLevel level) {
-        return level.has(Feature.TYPED_STATE) ? new StateChanged(id, null) : new SettingDeleted(LegacyKeys.keyOf(id));
     }
 }

@@ -5,22 +5,19 @@ import io.ternmq.protocol.legacy.ShardCounts;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.partition.Fences;
-import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.shard.catalog.Partitioning;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicPart;
 import io.ternmq.shard.record.ControlRecord;
 import io.ternmq.shard.record.SettingDeleted;
-import io.ternmq.shard.record.SettingPut;
 import io.ternmq.shard.record.TopicPut;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes a {@link TopicPart} as version 0.1 stores it: in settings that name a topic by the number of its
+ * Reads a {@link TopicPart} as version 0.1 stored it: in settings that name a topic by the number of its
  * first queue, or that apply to all topics from a queue number on.
  *
  * @param settings looks up a setting of the shard
@@ -84,51 +81,11 @@ public record LegacyTopics(Function<SettingKey, @Nullable String> settings) {
         return ShardCounts.parse(settings.apply(ShardCounts.KEY));
     }
 
-    /** Returns the changes of settings that store the topic's part. Its map must have a formula. */
-    public List<ControlRecord> write(Topic topic) {
-        List<ControlRecord> records = new ArrayList<>();
-        PartitionMap map = topic.map();
-        if (map != null) {
-            PartitionFormula formula = Objects.requireNonNull(PartitionFormula.of(map));
-            if (!formula.equals(counts().initialMap(topic.queueNo(0)))) {
-                set(key(MAP + topic.queueNo(0)), formula.toString(), records);
-            }
-        }
-        set(
-                key(FENCES + topic.queueNo(0)),
-                topic.fences().epoch() == 0 ? null : topic.fences().toString(),
-                records);
-        return records;
-    }
-
     /** Returns the records that delete the topic's own settings. */
     public List<ControlRecord> delete(Topic topic) {
-        List<ControlRecord> records = new ArrayList<>();
-        set(key(MAP + topic.queueNo(0)), null, records);
-        set(key(FENCES + topic.queueNo(0)), null, records);
-        return records;
-    }
-
-    /** Returns the records that make the topics from a queue number on unified. */
-    public List<ControlRecord> beginUnifiedMapping(int nextQueueNo) {
-        return settings.apply(FIRST_UNIFIED_QUEUE) == null
-                ? List.of(new SettingPut(FIRST_UNIFIED_QUEUE, Integer.toString(nextQueueNo)))
-                : List.of();
-    }
-
-    /** Returns the records that give the topics from a queue number on that many shards. */
-    public List<ControlRecord> setShardCount(int nextQueueNo, int count) {
-        List<ControlRecord> records = new ArrayList<>();
-        set(ShardCounts.KEY, counts().with(nextQueueNo, count).toString(), records);
-        if (counts().latest() == 0) {
-            set(FIRST_SPREAD_QUEUE, Integer.toString(nextQueueNo), records);
-        }
-        return records;
-    }
-
-    private void set(SettingKey key, @Nullable String value, List<ControlRecord> records) {
-        if (!Objects.equals(value, settings.apply(key))) {
-            records.add(value == null ? new SettingDeleted(key) : new SettingPut(key, value));
-        }
+        return Stream.of(key(MAP + topic.queueNo(0)), key(FENCES + topic.queueNo(0)))
+                .filter(key -> settings.apply(key) != null)
+                .<ControlRecord>map(SettingDeleted::new)
+                .toList();
     }
 }

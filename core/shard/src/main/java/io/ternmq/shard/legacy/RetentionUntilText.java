@@ -5,10 +5,6 @@ import java.util.List;
 
 /** A log position, or {@code open} for the highest one. */
 public final class RetentionUntilText implements LegacyText<Long> {
-    @Override
-    public String format(Long value) {
-        return value == Long.MAX_VALUE ? "open" : value.toString();
-    }
 
     @Override
     public Long parse(List<String> names, String text) {

@@ -3,7 +3,6 @@ package io.ternmq.shard.participant;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.index.OffsetRanges;
 import io.ternmq.log.index.Removal;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
@@ -14,7 +13,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
-import java.util.stream.Stream;
 
 /**
  * Bounds the aborted offsets in memory. If there are too many, it removes the oldest of the queues that have the most
@@ -22,21 +20,17 @@ import java.util.stream.Stream;
  */
 public final class AbortedSweep {
     private static final long PAUSE_MS = 50;
-    private static final long MOVED_CHECK_MS = 1_000;
     private static final int STEP_REMOVALS_MAX = 256;
     private static final int STEP_OFFSETS_MAX = 16 * Removal.OFFSETS_MAX;
 
     private final CommitLog log;
-    private final ShardState state;
     private final ProducerTransactions transactions;
     private final IntPredicate admitsRemoval;
     private long nextStepMs;
-    private long nextMovedCheckMs;
 
     /** @param admitsRemoval called with the queue's number just before each removal */
     public AbortedSweep(CommitLog log, ShardState state, IntPredicate admitsRemoval) {
         this.log = log;
-        this.state = state;
         this.transactions = state.producerTransactions();
         this.admitsRemoval = admitsRemoval;
     }
@@ -52,16 +46,6 @@ public final class AbortedSweep {
 
     /** Submits the commands that are due, and returns their count. */
     public int decide(long nowMs, Consumer<Command> executor) {
-        if (transactions.abortedRangeCount() > 0
-                && !state.featureLevel().has(Feature.FREED_RANGES)
-                && nowMs >= nextMovedCheckMs
-                && log.movesSettled()) {
-            nextMovedCheckMs = nowMs + MOVED_CHECK_MS;
-            int count = store(chooseMoved(), executor);
-            if (count > 0) {
-                return count;
-            }
-        }
         if (nowMs < nextMs()) {
             return 0;
         }
@@ -71,16 +55,6 @@ public final class AbortedSweep {
             return 0;
         }
         return store(choose(excess() + ProducerTransactions.ABORTED_RANGES_MAX / 4), executor);
-    }
-
-    /** Finds messages that were moved before their abort. A lagging replica of 0.2.0 can forget that they are aborted. */
-    private List<Removal> chooseMoved() {
-        return transactions.aborted().keySet().stream()
-                .filter(queueNo -> log.queues().movedEnd(queueNo) > 0)
-                .flatMap(queueNo -> Stream.ofNullable(
-                        log.queues().removalOfAborted(queueNo, 0, log.queues().movedEnd(queueNo))))
-                .limit(STEP_OFFSETS_MAX / Removal.OFFSETS_MAX)
-                .toList();
     }
 
     private int store(List<Removal> removals, Consumer<Command> executor) {

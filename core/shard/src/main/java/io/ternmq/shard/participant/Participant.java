@@ -7,7 +7,6 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.protocol.send.ProducerTransaction;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.record.TransactionBegun;
 import io.ternmq.shard.record.TransactionEnded;
@@ -28,7 +27,6 @@ public final class Participant {
      * @throws RejectedException if a later one is open, or memory or disk space is short
      */
     public static void begin(Decision decision, ProducerTransaction transaction) {
-        decision.featureLevel().require(Feature.KAFKA_TRANSACTIONS, "a Kafka transaction");
         OpenTransaction open = decision.state().producerTransactions().get(transaction.producerId());
         if (open != null) {
             long number = open.transaction().number();

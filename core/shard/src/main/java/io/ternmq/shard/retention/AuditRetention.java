@@ -4,7 +4,6 @@ import io.ternmq.log.CommitLog;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.naming.Names;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.state.ShardState;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +33,7 @@ final class AuditRetention {
     }
 
     private boolean applies() {
-        return wanted.timeMs() > log.retention().ageMs() && state.featureLevel().has(Feature.FREED_RANGES);
+        return wanted.timeMs() > log.retention().ageMs();
     }
 
     /** Returns whether entries were moved out of an expired segment, so that their position hides their age. */

@@ -7,7 +7,6 @@ import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.state.StateKey;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
@@ -354,26 +353,22 @@ public final class Expiry {
             totals = null;
             surveyedPolicy = server;
         }
-        boolean countsAborted = state.featureLevel().has(Feature.FREED_RANGES);
-        if (source == null || source.countsAborted() != countsAborted) {
-            tallies.clear();
-            ReadScratch scratch = source == null ? new ReadScratch() : source.scratch();
+        if (source == null) {
+            ReadScratch scratch = new ReadScratch();
             source = new QueueTally.Source(
                     log,
                     new IndexEntries(ENTRIES_PER_COPY),
                     scratch,
                     new MessageSizes(log.queues(), log.reader(), scratch),
-                    new MarkerOutcomes(log.reader()).lookup(scratch),
-                    countsAborted);
+                    new MarkerOutcomes(log.reader()).lookup(scratch));
         }
         Map<String, Hold> owed = owedEverywhere(check);
         Map<String, TopicTally> current = new HashMap<>();
         Map<Integer, Long> resized = compaction.takeResizedCounts();
         state.topics().forEach(topic -> {
             TopicTally known = tallies.get(topic.name());
-            TopicTally tally = known != null && isCurrent(known.topic())
-                    ? known
-                    : new TopicTally(topic, audit.of(topic), state.featureLevel());
+            TopicTally tally =
+                    known != null && isCurrent(known.topic()) ? known : new TopicTally(topic, audit.of(topic));
             tally.setHold(
                     tally.kind() == Kind.WAITING
                             ? Hold.from(WaitingTopics.delivered(topic, state))
@@ -568,8 +563,7 @@ public final class Expiry {
 
     private List<QueuesTrimmed.First> advanced(TopicTally tally) {
         // A start that only follows from a trim must be stored before a range is freed. Compaction moves no start.
-        boolean storesDerived =
-                state.featureLevel().has(Feature.FREED_RANGES) && !tally.topic().isCompacted();
+        boolean storesDerived = !tally.topic().isCompacted();
         List<QueuesTrimmed.First> firsts = new ArrayList<>();
         for (int queueId = 0; queueId < tally.topic().queueCount(); queueId++) {
             QueueTally queue = tally.find(queueId);

@@ -37,8 +37,6 @@ public final class PrefixTrim {
     /** The log's end once everything is copied. */
     private long copiedPosition = NONE;
 
-    private long copiedBytes;
-    private boolean isMoving;
     private boolean hasFailed;
 
     /** @param others copy what is not found by the compaction's scan */
@@ -54,7 +52,6 @@ public final class PrefixTrim {
         target = position;
         isWanted = isStillWanted;
         copiedPosition = NONE;
-        copiedBytes = 0;
     }
 
     public boolean isBusy() {
@@ -65,20 +62,13 @@ public final class PrefixTrim {
         target = NONE;
     }
 
-    /** Returns what the current or last trim has copied. */
-    public long copiedBytes() {
-        return copiedBytes;
-    }
-
     /** Submits the commands of one step, and returns the pause after it, in milliseconds. */
     public long step(Consumer<Command> executor) {
         if (copiedPosition == NONE) {
             hasFailed = false;
-            isMoving = copyOthers(executor);
-            if (!isMoving || !copy(compaction, executor)) {
+            if (!copyOthers(executor) || !copy(compaction, executor)) {
                 return hasFailed ? Decision.RETRY_MS : PAUSE_MS;
             }
-            isMoving = false;
             copiedPosition = log.endPosition();
         }
         if (log.durablePosition() < copiedPosition) {
@@ -95,13 +85,6 @@ public final class PrefixTrim {
         return INTERVAL_MS;
     }
 
-    /** If the last step has moved messages, moves more. Returns whether that has written anything. */
-    public boolean moveMore(Consumer<Command> executor) {
-        long before = log.endPosition();
-        isMoving = isMoving && !copy(compaction, executor);
-        return log.endPosition() > before;
-    }
-
     private boolean copyOthers(Consumer<Command> executor) {
         for (Relocator relocator : others) {
             if (!copy(relocator, executor)) {
@@ -115,7 +98,6 @@ public final class PrefixTrim {
         return relocator.relocate(target, command -> {
             long before = log.endPosition();
             executor.accept(command);
-            copiedBytes += log.endPosition() - before;
             pressure.onCopied(log.endPosition() - before);
             hasFailed |= command.isRejected();
         });

@@ -38,23 +38,16 @@ final class QueueTally {
     private long unstableEnd;
     private long unstableBytes;
 
-    /**
-     * The log, with the buffers that all tallies share.
-     *
-     * @param countsAborted whether aborted messages are kept, and so count towards a size limit
-     */
+    /** The log, with the buffers that all tallies share. */
     record Source(
             CommitLog log,
             IndexEntries entries,
             ReadScratch scratch,
             MessageSizes sizes,
-            MarkerOutcomes.Lookup markers,
-            boolean countsAborted) {
+            MarkerOutcomes.Lookup markers) {
         /** Copies to {@link #entries}, up to the last stable offset. */
         int copy(int queueNo, long offset) {
-            return countsAborted
-                    ? log.queues().copyDecided(queueNo, offset, entries.capacity(), entries)
-                    : log.queues().copy(queueNo, offset, entries.capacity(), entries);
+            return log.queues().copyDecided(queueNo, offset, entries.capacity(), entries);
         }
     }
 

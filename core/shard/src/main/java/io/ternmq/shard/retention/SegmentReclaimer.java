@@ -6,10 +6,10 @@ import io.ternmq.shard.compaction.Compaction;
 import java.util.function.Consumer;
 
 /**
- * Frees any segment, through the {@link SegmentCleaner}. Until a topic or an obstacle needs that, expired segments are
- * simply trimmed.
+ * Returns the disk space of deleted messages. The {@link SegmentCleaner} can free any segment. Until a topic or an
+ * obstacle needs that, expired segments are simply trimmed. Shard thread only.
  */
-public final class SegmentReclaimer implements SpaceReclaimer {
+public final class SegmentReclaimer {
     private final SegmentCleaner cleaner;
     private final FullDiskRoll roll;
     private final TrimByAge byAge;
@@ -33,7 +33,7 @@ public final class SegmentReclaimer implements SpaceReclaimer {
         this.compaction = compaction;
     }
 
-    @Override
+    /** Submits the commands of one step, and returns when the next is due, in epoch milliseconds. */
     public long step(long nowMs, Consumer<Command> executor) {
         long nextMs = free(nowMs, executor);
         return isBusy() ? nextMs : Math.min(nextMs, roll.step(cleaner.deadBytes(), nowMs, executor));
@@ -49,17 +49,22 @@ public final class SegmentReclaimer implements SpaceReclaimer {
         return nowMs + (trim.isBusy() ? trim.step(executor) : PrefixTrim.INTERVAL_MS);
     }
 
-    @Override
+    /** Returns whether a part of the log has been chosen, and is not freed yet. */
     public boolean isBusy() {
         return trim.isBusy() || cleaner.isBusy();
     }
 
-    @Override
+    /** Returns whether the shard's next round must be a {@link #step} and nothing else. */
     public boolean needsWholeRound() {
         return cleaner.needsWholeRound();
     }
 
-    @Override
+    /**
+     * Call when a retention setting has changed. A planned trim is abandoned, because it might delete data that must now
+     * be kept.
+     *
+     * @param isNowPerTopic whether {@link Expiry} is active
+     */
     public void restart(boolean isNowPerTopic) {
         isPerTopic = isNowPerTopic;
         trim.cancel();
@@ -71,17 +76,17 @@ public final class SegmentReclaimer implements SpaceReclaimer {
         }
     }
 
-    @Override
+    /** Call when {@link Expiry} has stored its results. */
     public void onSurveyed() {
         cleaner.onSurveyed();
     }
 
-    @Override
+    /** Call in the command that removes messages of a compacted topic. */
     public void onRemoval(Decision decision, String topic) {
         cleaner.onRemoval(decision, topic);
     }
 
-    @Override
+    /** Estimates what could be freed. Thread-safe. */
     public long deadBytes() {
         return cleaner.deadBytes();
     }

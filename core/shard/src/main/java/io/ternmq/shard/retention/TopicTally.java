@@ -3,7 +3,6 @@ package io.ternmq.shard.retention;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.attribute.TopicRetention;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.compaction.AgeSearch;
 import java.util.Map;
@@ -37,8 +36,8 @@ final class TopicTally {
     private final @Nullable QueueTally[] queues;
     private Hold hold;
 
-    TopicTally(Topic topic, TopicRetention declared, FeatureLevel level) {
-        boolean isCleaned = topic.isCleaned(level);
+    TopicTally(Topic topic, TopicRetention declared) {
+        boolean isCleaned = topic.isCleaned();
         this.retention =
                 isCleaned && !CleanupPolicy.of(topic.config().attributes()).deletes() ? FOREVER : declared;
         this.topic = topic;

@@ -20,7 +20,6 @@ public final class TrimByAge {
     private final TimedDelivery timed;
     private final Compaction compaction;
     private final Expiry expiry;
-    private long timersBytes;
 
     /** What keeps expired segments in the log. */
     public enum Obstacle {
@@ -77,15 +76,9 @@ public final class TrimByAge {
             return Obstacle.NONE;
         }
         if (!timed.isWorthRelocating(log.startPosition(), position)) {
-            timersBytes = position - log.startPosition();
             return Obstacle.TIMERS;
         }
         trim.begin(position, () -> !expiry.keepsBefore(position));
         return Obstacle.NONE;
-    }
-
-    /** Returns the size of the part that {@link Obstacle#TIMERS} has last kept. */
-    public long timersBytes() {
-        return timersBytes;
     }
 }

@@ -32,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  * Shard thread only.
  */
 public final class Settings {
-    /** The limit of entries and rows at the feature levels whose checkpoints store all of them in one slice. */
-    private static final int UNSLICED_COUNT_MAX = 200_000;
 
     /** Half of what a checkpoint's slice can hold, which leaves room for changes that must not be rejected. */
     private static final long SLICE_BYTES_MAX = 32 << 20;
@@ -76,18 +74,12 @@ public final class Settings {
     }
 
     /** Returns the maximum number of entries and rows together. Thread-safe. */
-    public static int countMax(FeatureLevel level) {
-        return level.has(Feature.TABLE_SLICES) ? LimitKind.TABLE_ENTRIES.max() : UNSLICED_COUNT_MAX;
-    }
-
-    private int countMax() {
-        return countMax(level.get());
+    public static int countMax() {
+        return LimitKind.TABLE_ENTRIES.max();
     }
 
     private long bytesMax() {
-        return level.get().has(Feature.TABLE_SLICES)
-                ? Math.min(LimitKind.TABLE_BYTES.max(), checkpointBytesMax)
-                : SLICE_BYTES_MAX;
+        return Math.min(LimitKind.TABLE_BYTES.max(), checkpointBytesMax);
     }
 
     /** Call when the node begins to lead the shard. */

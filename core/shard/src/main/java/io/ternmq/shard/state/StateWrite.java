@@ -6,8 +6,8 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateId;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateValue;
-import io.ternmq.shard.legacy.LegacyState;
 import io.ternmq.shard.record.ControlRecord;
+import io.ternmq.shard.record.StateChanged;
 import org.jspecify.annotations.Nullable;
 
 /** A new value for a row of the state table, with what it would cost. Valid during one command. */
@@ -17,11 +17,10 @@ public final class StateWrite {
     private final StateValue value;
     private final @Nullable StateValue before;
 
-    /** @throws RejectedException if the feature level lacks the key's kind */
     public <V> StateWrite(ShardState state, StateKey<V> key, V value) {
         this.settings = state.settings();
         this.id = key.id();
-        this.value = key.type().encode(value, state.featureLevel());
+        this.value = key.type().encode(value);
         this.before = state.table().value(id);
     }
 
@@ -30,7 +29,7 @@ public final class StateWrite {
     }
 
     public ControlRecord record() {
-        return LegacyState.put(id, value);
+        return new StateChanged(id, value);
     }
 
     public int valueBytes() {

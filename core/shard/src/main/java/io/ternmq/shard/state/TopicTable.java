@@ -5,7 +5,6 @@ import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.partition.PartitionMap;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.ShardCount;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.legacy.LegacyTopics;
@@ -232,7 +231,7 @@ public final class TopicTable {
         for (int queueNo : before == null || !before.isCompacted() ? new int[0] : before.queueNos()) {
             cleanedQueues.set(queueNo, false);
         }
-        for (int queueNo : after == null || !after.isCleaned(FeatureLevel.NEWEST) ? new int[0] : after.queueNos()) {
+        for (int queueNo : after == null || !after.isCleaned() ? new int[0] : after.queueNos()) {
             cleanedQueues.set(queueNo, true);
         }
         if (!is.equals(was)

@@ -10,7 +10,6 @@ import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordPlaceholders;
 import io.ternmq.protocol.message.RecordSink;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
@@ -159,14 +158,11 @@ public final class LogTail {
             return;
         }
         queues.clear();
-        // Below this level, a cursor with queues that are behind can be neither stored nor sent.
-        boolean mayFallBehind = catalog.featureLevel().has(Feature.LAGGING_CURSORS);
         for (Topic topic : catalog.topics()) {
             boolean isReadable = Permission.isReadable(topic.config().permission());
-            if (selection.include(topic.name()) && (isReadable || mayFallBehind)) {
+            if (selection.include(topic.name())) {
                 for (int number : topic.queueNos()) {
-                    Queue queue = new Queue(
-                            number, !topic.isCompacted() || topic.isCleaned(catalog.featureLevel()), isReadable);
+                    Queue queue = new Queue(number, !topic.isCompacted() || topic.isCleaned(), isReadable);
                     queue.next = endBefore(log, queue, from.positionOf(number), scratch);
                     queues.add(queue);
                 }

@@ -6,7 +6,6 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.send.JobOutcome;
 import io.ternmq.protocol.send.JobRequest;
 import io.ternmq.protocol.send.SendOptions;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.Command;
@@ -81,7 +80,6 @@ public final class JobRule implements AppendRule {
 
     @Override
     public boolean admits(Command command, Decision decision) {
-        decision.featureLevel().require(Feature.KEYED_JOBS, "a keyed job");
         JobOutcome first = call.outcome(call.request, decision);
         boolean isDuplicate = call.outcome(call.message, decision) != null;
         JobPlaced job = decision.state().jobs().job(topic, key);
@@ -126,7 +124,7 @@ public final class JobRule implements AppendRule {
                     stored.queueOffset(),
                     timer.dueMs(),
                     sinceMs,
-                    decision.featureLevel().has(Feature.REUSABLE_JOB_IDS) ? call.message : null));
+                    call.message));
         }
         appended(message, decision);
     }

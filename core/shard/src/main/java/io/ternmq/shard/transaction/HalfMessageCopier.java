@@ -121,7 +121,7 @@ public final class HalfMessageCopier {
             Map<String, String> properties = MessageCopier.properties(source);
             Topic topic = state.topics().get(DueDelivery.topicOf(source));
             MessageCopier.Changes destination = destination(source, properties, topic);
-            int shard = ForwardQueues.destination(properties, topic, state.featureLevel());
+            int shard = ForwardQueues.destination(properties, topic);
             HalfRule.commit(properties);
             MessageCopier.Changes changes =
                     shard < 0 ? destination : ForwardQueues.toShard(shard, destination.topic(), source, properties);

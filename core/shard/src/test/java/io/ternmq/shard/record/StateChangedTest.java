@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateType;
 import io.ternmq.protocol.state.StateValue;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.legacy.LegacyState;
-import io.ternmq.shard.state.GroupRows;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,15 +14,14 @@ class StateChangedTest {
     record Login(String secret) {}
 
     @Test
-    void aDumpShowsFieldsButNoSecretsAtEitherLevel() {
+    void aDumpShowsFieldsButNoSecretsInEitherForm() {
         var lock = StateType.of(StateKind.QUEUE_LOCK, Login.class);
-        assertThat(LegacyState.put(lock.key("g", "t", "0").id(), lock.encode(new Login("shown"), FeatureLevel.V0_2)))
+        assertThat(LegacyState.put(lock.key("g", "t", "0").id(), lock.encode(new Login("shown"))))
                 .hasToString("StateChanged[QUEUE_LOCK [g, t, 0], value={secret=shown}]");
         for (StateKind kind : List.of(StateKind.ACCOUNT, StateKind.ACCESS_TOKEN, StateKind.ALERT_CHANNEL)) {
             var type = StateType.of(kind, String.class);
-            for (FeatureLevel level : FeatureLevel.values()) {
-                assertThat(LegacyState.put(type.key("ada").id(), type.encode("hidden", level))
-                                .toString())
+            for (StateValue value : List.of(type.encode("hidden"), StateValue.ofText("hidden"))) {
+                assertThat(LegacyState.put(type.key("ada").id(), value).toString())
                         .contains("ada", "not shown")
                         .doesNotContain("hidden");
             }
@@ -34,12 +31,6 @@ class StateChangedTest {
     @Test
     void everyKindHasItsOwnCode() {
         assertThat(StateKind.values()).allMatch(kind -> StateKind.of(kind.code()) == kind);
-    }
-
-    @Test
-    void aNewKindNeedsTheNewLevel() {
-        assertThatThrownBy(() -> GroupRows.KAFKA_ONLY.encode(true, FeatureLevel.V0_1))
-                .hasMessageContaining("tern upgrade finalize");
     }
 
     @Test

@@ -6,7 +6,6 @@ import io.ternmq.protocol.legacy.LegacyKeys;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.protocol.send.ProducerSequence;
 import io.ternmq.protocol.state.StateKind;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.protocol.upgrade.FeatureLevel;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.GroupConfig;
@@ -192,7 +191,7 @@ class ShardStateTest {
                 case 3 -> apply(new GroupPut(GroupConfig.of(group)));
                 case 4 -> state.groups().decideDelete(group).ifPresent(this::apply);
                 case 5 -> {
-                    int epoch = state.featureLevel().has(Feature.OFFSET_EPOCHS) ? random.nextInt(3) - 1 : -1;
+                    int epoch = state.featureLevel().isAtLeast(FeatureLevel.V0_4) ? random.nextInt(3) - 1 : -1;
                     apply(new OffsetsCommitted(List.of(
                             new CommittedOffset(group, topic, random.nextInt(5), random.nextInt(1000), epoch))));
                 }

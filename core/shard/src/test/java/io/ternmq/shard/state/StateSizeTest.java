@@ -118,7 +118,7 @@ class StateSizeTest {
     @Test
     void aLargeTableFitsSmallSlicesAndMayChangeWhileTheyAreWritten() {
         StateType<String> type = StateType.of(StateKind.GROUP_MEMBER, String.class);
-        StateValue value = type.encode("x".repeat(20), FeatureLevel.NEWEST);
+        StateValue value = type.encode("x".repeat(20));
         for (int i = 0; i < 250_000; i++) {
             state.apply(
                     new StateChanged(

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.ternmq.protocol.legacy.LegacyText;
+import io.ternmq.protocol.legacy.TextForm;
 import java.util.List;
 
 /** A rule, channel, silence or notification state as JSON. */
-public record AlertJson<V>(Class<V> type) implements LegacyText<V> {
+public record AlertJson<V>(Class<V> type) implements TextForm<V> {
     /** A holder class, so that Jackson is loaded only when needed. */
     private static final class Json {
         private static final ObjectMapper MAPPER = JsonMapper.builder()

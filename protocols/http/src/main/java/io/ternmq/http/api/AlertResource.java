@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** REST resource for active alerts, alert rules, notification channels and silences. */
 public final class AlertResource {
-    /** A reading has neither transactions nor problems, and an older leader could not decode their metrics. */
+    /** A reading has neither transactions nor problems. */
     public static final Set<AlertMetric> SAMPLED_METRICS =
             Set.copyOf(EnumSet.complementOf(EnumSet.of(AlertMetric.TRANSACTION_AGE, AlertMetric.HEALTH)));
 

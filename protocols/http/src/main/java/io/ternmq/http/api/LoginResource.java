@@ -1,6 +1,5 @@
 package io.ternmq.http.api;
 
-import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Capability;
 import io.ternmq.admin.EscapingAdmin;
 import io.ternmq.admin.Grant;
@@ -97,18 +96,7 @@ public final class LoginResource {
             call.noContent();
             return;
         }
-        call.respondNoContent(admin -> {
-            try {
-                admin.accounts().endSession();
-            } catch (AdminException rejection) {
-                if (!rejection.code().equals("unsupported")) {
-                    throw rejection;
-                }
-                LOG.warn(
-                        "A copy of the session of '{}' stays valid, because the leader runs an older version",
-                        call.client().principal());
-            }
-        });
+        call.respondNoContent(admin -> admin.accounts().endSession());
     }
 
     private void show(HttpCall call) {

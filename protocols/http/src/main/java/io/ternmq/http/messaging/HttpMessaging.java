@@ -31,11 +31,6 @@ public interface HttpMessaging {
         return queueId;
     }
 
-    /** Returns false while a retry may reach a node of 0.4, whose request ids are the same for all users. */
-    default boolean hasRequestIdsPerUser() {
-        return true;
-    }
-
     /** Returns null for a queue that cannot have a standby. */
     default @Nullable SiteGate siteGate() {
         return null;

@@ -93,9 +93,7 @@ final class KeyedJobResource {
                 call.get(JOB, ""),
                 waitMsMax,
                 call.get(REQUEST_ID, UUID.randomUUID().toString()));
-        return messaging.hasRequestIdsPerUser()
-                ? new JobRequest(action, given.key(), waitMsMax, SendResource.ofUser(call, given.requestId()))
-                : given;
+        return new JobRequest(action, given.key(), waitMsMax, SendResource.ofUser(call, given.requestId()));
     }
 
     private void change(HttpCall call, JobRequest job, List<Outgoing> message) {

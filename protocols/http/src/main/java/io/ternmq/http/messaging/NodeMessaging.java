@@ -12,7 +12,6 @@ import io.ternmq.node.messaging.Send;
 import io.ternmq.node.messaging.Sent;
 import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.request.Callback;
-import io.ternmq.protocol.upgrade.Feature;
 import org.jspecify.annotations.Nullable;
 
 /** Implements HTTP messaging for a standalone server, a cluster node or an embedded instance. */
@@ -31,11 +30,6 @@ public record NodeMessaging(Messaging shards) implements HttpMessaging {
     @Override
     public @Nullable Integer partitionNumber(String topic, String brokerName, int queueId) {
         return shards.topics().number(topic, shardNumber(brokerName), queueId);
-    }
-
-    @Override
-    public boolean hasRequestIdsPerUser() {
-        return shards.featureLevel().has(Feature.SEND_OPTIONS);
     }
 
     @Override

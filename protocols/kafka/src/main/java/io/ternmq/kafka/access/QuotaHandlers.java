@@ -53,11 +53,7 @@ final class QuotaHandlers {
                 exchange,
                 accounts -> described(accounts, request),
                 found -> exchange.respond(
-                        found.error() == KafkaError.UNSUPPORTED_VERSION
-                                // A leader of an earlier version has no quotas.
-                                ? new DescribeClientQuotasApi.Response(0, KafkaError.NONE, null, List.of())
-                                : new DescribeClientQuotasApi.Response(
-                                        0, found.error(), found.message(), found.value())));
+                        new DescribeClientQuotasApi.Response(0, found.error(), found.message(), found.value())));
     }
 
     private static List<DescribeClientQuotasApi.Quota> described(

@@ -1,6 +1,5 @@
 package io.ternmq.kafka.admin;
 
-import io.ternmq.admin.ServerAdmin;
 import io.ternmq.kafka.api.AlterConfigsApi;
 import io.ternmq.kafka.api.CreatePartitionsApi;
 import io.ternmq.kafka.api.CreateTopicsApi;
@@ -13,11 +12,8 @@ import io.ternmq.kafka.api.ListConfigResourcesApi;
 import io.ternmq.kafka.connection.ApiTable;
 import io.ternmq.kafka.metadata.KafkaBrokers;
 import io.ternmq.kafka.metadata.KafkaTopics;
-import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.AdminEntry;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.List;
-import java.util.function.Supplier;
 
 /** Connects the administration APIs to their handlers. */
 public final class AdminApis {
@@ -31,9 +27,8 @@ public final class AdminApis {
             int newTopicPartitions,
             int bodyBytesMax) {
         var runner = new PartRunner(admin);
-        Supplier<FeatureLevel> level = () -> featureLevel(topics, admin);
-        var brokerConfigs = new BrokerConfigs(admin, brokers, newTopicPartitions, bodyBytesMax, level);
-        var topicConfigs = new TopicConfigs(brokerConfigs, topics, level);
+        var brokerConfigs = new BrokerConfigs(admin, brokers, newTopicPartitions, bodyBytesMax);
+        var topicConfigs = new TopicConfigs(brokerConfigs, topics);
         var configs = new ConfigsHandler(runner, List.of(topicConfigs, brokerConfigs, new GroupConfigs(admin)));
         var changes = new TopicsHandler(runner, topics);
         table.add(CreateTopicsApi.API, new CreateTopicsHandler(runner, topics, topicConfigs, newTopicPartitions));
@@ -45,15 +40,5 @@ public final class AdminApis {
         table.add(AlterConfigsApi.API, configs::replace);
         table.add(IncrementalAlterConfigsApi.API, configs::alter);
         table.add(DescribeClusterApi.API, new DescribeClusterHandler(brokers));
-    }
-
-    /** Admin threads only. */
-    private static FeatureLevel featureLevel(KafkaTopics topics, AdminEntry admin) {
-        if (topics.directory().knowsFeatureLevel()) {
-            return topics.directory().featureLevel();
-        }
-        ServerAdmin owner = admin.as(AdminCaller.OWNER);
-        return FeatureLevel.of(
-                owner.shard(owner.shards().get(0)).cluster().upgradeStatus().level());
     }
 }

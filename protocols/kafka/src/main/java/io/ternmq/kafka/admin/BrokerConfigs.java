@@ -2,7 +2,6 @@ package io.ternmq.kafka.admin;
 
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.text.DurationText;
-import io.ternmq.admin.text.SizeText;
 import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.connection.KafkaConnection;
 import io.ternmq.kafka.connection.KafkaLimits;
@@ -11,8 +10,6 @@ import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.node.admin.AdminEntry;
 import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.message.MessageRecordLayout;
-import io.ternmq.protocol.upgrade.Feature;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -52,16 +48,9 @@ final class BrokerConfigs implements ConfigResource {
     private final KafkaBrokers brokers;
     private final int newTopicPartitions;
     private final int bodyBytesMax;
-    private final Supplier<FeatureLevel> level;
 
-    BrokerConfigs(
-            AdminEntry entry,
-            KafkaBrokers brokers,
-            int newTopicPartitions,
-            int bodyBytesMax,
-            Supplier<FeatureLevel> level) {
+    BrokerConfigs(AdminEntry entry, KafkaBrokers brokers, int newTopicPartitions, int bodyBytesMax) {
         this.bodyBytesMax = bodyBytesMax;
-        this.level = level;
         this.brokers = brokers;
         this.entry = entry;
         this.newTopicPartitions = newTopicPartitions;
@@ -114,9 +103,7 @@ final class BrokerConfigs implements ConfigResource {
 
     /** Returns the size of the largest record that the server accepts. */
     long messageBytesMax() {
-        return bodyBytesMax > MessageRecordLayout.BODY_BYTES_MAX && level.get().has(Feature.LARGE_MESSAGES)
-                ? bodyBytesMax
-                : MessageRecordLayout.BODY_BYTES_MAX;
+        return Math.max(bodyBytesMax, MessageRecordLayout.BODY_BYTES_MAX);
     }
 
     int replicationFactor() {
@@ -131,15 +118,6 @@ final class BrokerConfigs implements ConfigResource {
     /** Returns the retention time of topics that have none of their own; -1 if it is unlimited. */
     long retentionMs() {
         return time(settings(), "log.retention-time", Duration::toMillis);
-    }
-
-    /** Returns how long version 0.1 is certain to keep a compacted record. A size limit can remove it at any age. */
-    long uncompactedMs() {
-        if (SizeText.parse(value(settings(), "log.retention-size")).orElse(0L) > 0) {
-            return 0;
-        }
-        long ms = retentionMs();
-        return ms < 0 ? Long.MAX_VALUE : ms;
     }
 
     private Map<String, String> settings() {

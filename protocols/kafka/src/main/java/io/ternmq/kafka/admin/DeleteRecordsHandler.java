@@ -112,10 +112,8 @@ final class DeleteRecordsHandler implements ApiHandler<Request, Response> {
             throw new AdminRejection(KafkaError.POLICY_VIOLATION, "the topic is compacted or internal");
         }
         List<Long> offsets = part.partitions.stream().map(Partition::offset).toList();
-        // A leader of an earlier version has only the operation for one partition.
-        List<Long> firsts = numbers.size() == 1
-                ? List.of(shard.purgeBefore(name, topic.queue(any), offsets.get(0)))
-                : shard.purgePartitions(name, numbers.stream().map(topic::queue).toList(), offsets);
+        List<Long> firsts =
+                shard.purgePartitions(name, numbers.stream().map(topic::queue).toList(), offsets);
         return IntStream.range(0, numbers.size())
                 .mapToObj(i -> new PartitionResult(numbers.get(i), firsts.get(i), KafkaError.NONE))
                 .toList();

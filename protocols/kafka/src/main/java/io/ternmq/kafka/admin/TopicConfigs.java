@@ -6,7 +6,6 @@ import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.kafka.codec.KafkaError;
 import io.ternmq.kafka.connection.KafkaConnection;
-import io.ternmq.kafka.legacy.LegacyTopicSettings;
 import io.ternmq.kafka.metadata.KafkaTopics;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.protocol.attribute.CleanupPolicy;
@@ -14,9 +13,6 @@ import io.ternmq.protocol.attribute.CompactionSettings;
 import io.ternmq.protocol.attribute.RetentionAliases;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.attribute.TopicSetting;
-import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.protocol.upgrade.Feature;
-import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +21,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +38,6 @@ final class TopicConfigs implements ConfigResource {
 
     private final BrokerConfigs broker;
     private final KafkaTopics topics;
-    private final Supplier<FeatureLevel> level;
 
     /**
      * All attributes of a topic after a request.
@@ -52,10 +46,9 @@ final class TopicConfigs implements ConfigResource {
      */
     record Wanted(Map<String, String> attributes, List<String> ignored) {}
 
-    TopicConfigs(BrokerConfigs broker, KafkaTopics topics, Supplier<FeatureLevel> level) {
+    TopicConfigs(BrokerConfigs broker, KafkaTopics topics) {
         this.broker = broker;
         this.topics = topics;
-        this.level = level;
     }
 
     @Override
@@ -106,10 +99,7 @@ final class TopicConfigs implements ConfigResource {
     /** Lists every setting of Kafka 4, because tools such as Spring's KafkaAdmin change only those that are listed. */
     private Map<String, String> defaults() {
         Map<String, String> defaults = new HashMap<>();
-        List<TopicSetting> listed = level.get().has(Feature.KAFKA_TOPIC_SETTINGS)
-                ? TopicSetting.in(TopicSetting.Scope.KAFKA)
-                : LegacyTopicSettings.LISTED;
-        listed.stream()
+        TopicSetting.in(TopicSetting.Scope.KAFKA).stream()
                 .filter(setting -> !setting.isObsolete())
                 .forEach(setting -> defaults.put(setting.key(), setting.value(Map.of())));
         defaults.put(CLEANUP_POLICY, DELETE);
@@ -173,20 +163,7 @@ final class TopicConfigs implements ConfigResource {
             attributes.keySet().removeIf(TopicRetention::isAttribute);
         }
         require(CompactionSettings.problem(attributes));
-        return atLevel(new Wanted(RetentionAliases.resolve(attributes, current), ignored), current);
-    }
-
-    private Wanted atLevel(Wanted wanted, Map<String, String> current) {
-        FeatureLevel now = level.get();
-        if (now.has(Feature.KAFKA_TOPIC_SETTINGS)) {
-            return wanted;
-        }
-        try {
-            var legacy = LegacyTopicSettings.of(wanted.attributes, current, now, broker.uncompactedMs());
-            return new Wanted(legacy.attributes(), legacy.ignored());
-        } catch (RejectedException tooNew) {
-            throw new AdminRejection(KafkaError.INVALID_CONFIG, tooNew.detail());
-        }
+        return new Wanted(RetentionAliases.resolve(attributes, current), ignored);
     }
 
     private void put(Map<String, String> attributes, String name, String value, List<String> ignored) {
@@ -212,7 +189,7 @@ final class TopicConfigs implements ConfigResource {
     private void checkAgainstServer(TopicSetting setting, String value, List<String> ignored) {
         if (setting == TopicSetting.MIN_INSYNC_REPLICAS && Long.parseLong(value) > broker.quorum()) {
             String problem = TopicSetting.quorumProblem(value, broker.replicationFactor());
-            if (problem != null && level.get().has(Feature.KAFKA_TOPIC_SETTINGS)) {
+            if (problem != null) {
                 throw new AdminRejection(KafkaError.INVALID_CONFIG, problem);
             }
             ignored.add(setting.key() + " (a partition has one replica)");

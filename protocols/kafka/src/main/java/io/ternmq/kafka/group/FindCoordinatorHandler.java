@@ -1,6 +1,5 @@
 package io.ternmq.kafka.group;
 
-import io.ternmq.coordinator.transaction.CoordinatedTransactions;
 import io.ternmq.kafka.api.FindCoordinatorApi.Found;
 import io.ternmq.kafka.api.FindCoordinatorApi.Request;
 import io.ternmq.kafka.api.FindCoordinatorApi.Response;
@@ -18,10 +17,8 @@ final class FindCoordinatorHandler implements ApiHandler<Request, Response> {
     private static final byte TRANSACTION = 1;
 
     private final KafkaBrokers brokers;
-    private final CoordinatedTransactions transactions;
 
-    FindCoordinatorHandler(KafkaBrokers brokers, CoordinatedTransactions transactions) {
-        this.transactions = transactions;
+    FindCoordinatorHandler(KafkaBrokers brokers) {
         this.brokers = brokers;
     }
 
@@ -39,12 +36,6 @@ final class FindCoordinatorHandler implements ApiHandler<Request, Response> {
         if (keyType != GROUP && keyType != TRANSACTION) {
             return new Found(
                     key, -1, "", -1, KafkaError.INVALID_REQUEST, "key type: " + keyType + " (expected: 0 or 1)");
-        }
-        String problem = keyType == TRANSACTION ? transactions.unavailableReason() : null;
-        if (problem != null) {
-            client.warn("transactions", problem);
-            // The only error for which both the Java client and librdkafka give up at once, and show the message.
-            return new Found(key, -1, "", -1, KafkaError.CLUSTER_AUTHORIZATION_FAILED, problem);
         }
         ListenerDirectory.Listener broker = brokers.controller(client);
         return new Found(key, broker.id(), broker.host(), broker.port(), KafkaError.NONE, null);

@@ -1,7 +1,6 @@
 package io.ternmq.kafka.group;
 
 import io.ternmq.coordinator.CoordinatedGroups;
-import io.ternmq.coordinator.transaction.CoordinatedTransactions;
 import io.ternmq.kafka.api.ConsumerGroupDescribeApi;
 import io.ternmq.kafka.api.ConsumerGroupHeartbeatApi;
 import io.ternmq.kafka.api.DeleteGroupsApi;
@@ -36,7 +35,7 @@ public final class GroupApis {
         var incremental = new IncrementalGroupHandlers(groups);
         var offsets = new GroupOffsetHandlers(groups);
         var administration = new GroupAdminHandlers(groups, admin, brokers, hasShareMembers);
-        table.add(FindCoordinatorApi.API, new FindCoordinatorHandler(brokers, new CoordinatedTransactions(messaging)));
+        table.add(FindCoordinatorApi.API, new FindCoordinatorHandler(brokers));
         table.add(JoinGroupApi.API, classic::join);
         table.add(SyncGroupApi.API, classic::sync);
         table.add(HeartbeatApi.API, classic::heartbeat);

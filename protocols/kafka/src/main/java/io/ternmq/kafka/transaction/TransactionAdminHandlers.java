@@ -54,7 +54,7 @@ final class TransactionAdminHandlers {
             KafkaConnection client,
             TransactionRequest<Map<String, TransactionalId>> request,
             BiConsumer<KafkaError, Map<String, TransactionalId>> result) {
-        transactions.find(
+        transactions.call(
                 client,
                 request,
                 reply -> client.guard(() -> {

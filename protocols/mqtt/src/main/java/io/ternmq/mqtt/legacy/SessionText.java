@@ -2,11 +2,11 @@ package io.ternmq.mqtt.legacy;
 
 import io.ternmq.mqtt.session.MoreSubscriptions;
 import io.ternmq.mqtt.session.StoredSession;
-import io.ternmq.protocol.legacy.LegacyText;
+import io.ternmq.protocol.legacy.TextForm;
 import java.util.List;
 
 /** {@code EXPIRY_S QUEUE USER}, followed by the {@link SubscriptionsText}. */
-public final class SessionText implements LegacyText<StoredSession> {
+public final class SessionText implements TextForm<StoredSession> {
     @Override
     public String format(StoredSession value) {
         return value.expiryS() + " " + value.queue() + " " + value.user()

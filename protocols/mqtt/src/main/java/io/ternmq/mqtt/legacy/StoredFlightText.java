@@ -1,13 +1,13 @@
 package io.ternmq.mqtt.legacy;
 
 import io.ternmq.mqtt.session.StoredFlight;
-import io.ternmq.protocol.legacy.LegacyText;
+import io.ternmq.protocol.legacy.TextForm;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** {@code LOW SENT_TO DONE,DONE,… RECEIVED,RECEIVED,…} */
-public final class StoredFlightText implements LegacyText<StoredFlight> {
+public final class StoredFlightText implements TextForm<StoredFlight> {
     @Override
     public String format(StoredFlight value) {
         return value.low() + " " + value.sentTo() + " " + list(value.done()) + " " + list(value.received());

@@ -6,10 +6,6 @@ import java.util.List;
 
 /** The due time, the delay and the user's identity, each on a line, and then the content. */
 public final class StoredWillText implements LegacyText<StoredWill> {
-    @Override
-    public String format(StoredWill value) {
-        return value.dueMs() + "\n" + value.delayS() + "\n" + value.identity() + "\n" + value.content();
-    }
 
     @Override
     public StoredWill parse(List<String> names, String text) {

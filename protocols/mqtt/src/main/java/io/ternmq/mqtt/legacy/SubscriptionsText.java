@@ -3,7 +3,7 @@ package io.ternmq.mqtt.legacy;
 import io.ternmq.mqtt.session.MoreSubscriptions;
 import io.ternmq.mqtt.session.SubscriptionOptions;
 import io.ternmq.mqtt.topic.SharedFilter;
-import io.ternmq.protocol.legacy.LegacyText;
+import io.ternmq.protocol.legacy.TextForm;
 import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.mqtt.TopicName;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A line break and the space-separated fields for each subscription. Filters cannot contain line breaks. */
-public final class SubscriptionsText implements LegacyText<MoreSubscriptions> {
+public final class SubscriptionsText implements TextForm<MoreSubscriptions> {
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionsText.class);
     private static final int FIELDS = 6;
     private static final Pattern LINE = Pattern.compile("sub [0-2] (true|false) (true|false) \\d{1,9} ");

@@ -1,18 +1,13 @@
 package io.ternmq.mqtt.session;
 
 import io.ternmq.protocol.request.Callback;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.pubsub.AtomicBatch;
 import io.ternmq.pubsub.HomeRows;
 import io.ternmq.pubsub.PubSub;
 import io.ternmq.pubsub.QueuedTopics;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Keeps retention from deleting the messages that sessions have queued, by maintaining the row of {@link QueuedTopics}.
@@ -91,23 +86,10 @@ final class QueueRetention {
         parkedCount = parked.count();
         lastSweepMs = nowMs;
         nextReviewMs = isReview ? nowMs + REVIEW_MS : nextReviewMs;
-        QueuedTopics wanted = held.isEmpty() || pubSub.topics().featureLevel().has(Feature.NARROW_HOLDS)
-                ? QueuedTopics.of(held)
-                : new QueuedTopics(Collections.min(held.values()), withoutPrefixes(held.keySet()), null);
+        QueuedTopics wanted = QueuedTopics.of(held);
         if (!wanted.equals(stored)) {
             store(wanted);
         }
-    }
-
-    /** An older node would take a prefix for a topic's name. */
-    private Set<String> withoutPrefixes(Set<String> names) {
-        return names.stream()
-                .flatMap(name -> name.endsWith(QueuedTopics.ALL) && !name.equals(QueuedTopics.ALL)
-                        ? pubSub.topics().namesWith(name.substring(0, name.length() - QueuedTopics.ALL.length()))
-                        : Stream.of(name))
-                .distinct()
-                .limit(QueuedTopics.NAMES_MAX + 1)
-                .collect(Collectors.toSet());
     }
 
     private void store(QueuedTopics topics) {

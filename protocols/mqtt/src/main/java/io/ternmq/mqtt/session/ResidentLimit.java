@@ -32,7 +32,7 @@ final class ResidentLimit {
     }
 
     boolean isExceeded(long bytes, boolean hasPages) {
-        return bytes > bytesMax && (hasPages || (isNeeded(bytes) && state.mayBeginPaging()));
+        return bytes > bytesMax && (hasPages || isNeeded(bytes));
     }
 
     private boolean isNeeded(long bytes) {

@@ -62,7 +62,7 @@ final class RetainRequests {
 
     /** Stores changed filters together with their read offsets. Call once per second. */
     void sweep(LogTailers<ApplicationMessage> tailers) {
-        if (!isStoring && !configured.equals(stored()) && pubSub.publisher().mayRetainAlone() && tailers.isReady()) {
+        if (!isStoring && !configured.equals(stored()) && tailers.isReady()) {
             isStoring = true;
             tailers.persistOffsets(
                     batch -> batch.put(RetainFilters.ROW, configured),
@@ -89,10 +89,6 @@ final class RetainRequests {
     private boolean isAllowed(String name) {
         if (filters.stream().noneMatch(filter -> filter.matches(name))) {
             warn(name, "no filter of mqtt.retain-filters matches it");
-            return false;
-        }
-        if (!pubSub.publisher().mayRetainAlone()) {
-            warn(name, "that needs 'tern upgrade finalize'");
             return false;
         }
         return true;

@@ -97,15 +97,7 @@ public final class AclRequests {
             throw new RejectedException(ErrorCode.ILLEGAL, "policies: none (expected: one with an entry)");
         }
         admin.updateServer(exchange, server -> {
-            AccountAdmin accounts = server.accounts();
-            try {
-                AccountView unused = accounts.grantAll(name, grants);
-            } catch (AdminException rejection) {
-                if (!rejection.code().equals("unsupported")) {
-                    throw rejection;
-                }
-                grants.forEach(grant -> accounts.grant(name, grant)); // the leader runs an older version
-            }
+            AccountView unused = server.accounts().grantAll(name, grants);
         });
     }
 

@@ -8,7 +8,6 @@ import io.ternmq.protocol.partition.PartitionNumbers;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.SendRequest;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.remoting.body.JsonBody;
 import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.connection.Exchange;
@@ -97,7 +96,7 @@ public final class RouteRequests {
             return;
         }
         exchange.succeed(JsonObjectBody.of(SendRequest.ATOMIC_LISTS, isRocketMq ? null : true)
-                .with(MessageExpiry.ROUTE_FIELD, isRocketMq ? null : routes.offers(Feature.MESSAGE_EXPIRY))
+                .with(MessageExpiry.ROUTE_FIELD, isRocketMq ? null : true)
                 .with(
                         MessageExpiry.TIME_FIELD,
                         isRocketMq ? null : exchange.messaging().node().timeMs())

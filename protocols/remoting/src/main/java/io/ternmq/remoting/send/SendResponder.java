@@ -51,7 +51,7 @@ final class SendResponder implements ProduceCallback {
         if (listsIds) {
             int idBytes = ids.write(stored);
             response.field("msgId", ids.buffer(), 0, idBytes);
-        } else if (exchange.messaging().storesBatches(exchange.shard())) {
+        } else {
             response.field(BatchCompression.FIELD, BatchCompression.available());
         }
         response.field("queueId", stored.queueId(0))

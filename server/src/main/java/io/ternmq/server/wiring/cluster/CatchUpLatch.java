@@ -25,8 +25,7 @@ final class CatchUpLatch {
         CURRENT;
 
         static Progress of(ShardHandle shard) {
-            // A leader of an older version does not report its position.
-            if (shard.hasCaughtUp() || shard.isLeaderOutdated()) {
+            if (shard.hasCaughtUp()) {
                 return CURRENT;
             }
             return shard.state() == ShardHandle.State.LEADERLESS ? LEADERLESS : BEHIND;

@@ -19,8 +19,6 @@ final class HttpModeSwitch {
     enum Metadata {
         CURRENT,
         LAGGING,
-        /** Its leader runs a version without the inter-node RPC. */
-        LEADER_OUTDATED,
         /** It has no leader, but another shard has one. */
         LEADERLESS,
         /** No shard has a leader. */
@@ -59,7 +57,6 @@ final class HttpModeSwitch {
         Mode before = mode;
         Mode next = switch (metadata) {
             case CURRENT -> Mode.SERVED_HERE;
-            case LEADER_OUTDATED -> Mode.RELAYED;
             case LAGGING ->
                 nowNs - notLaggingNs < LAGGING_NS_MAX ? before : isCaughtUp ? Mode.RELAYED : Mode.UNAVAILABLE;
             case LEADERLESS -> nowNs - metadataLedNs < LEADERLESS_NS_MAX ? before : Mode.SERVED_HERE;

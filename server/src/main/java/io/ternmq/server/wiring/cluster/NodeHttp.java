@@ -133,9 +133,6 @@ public final class NodeHttp implements HttpGate, AutoCloseable {
     private Metadata metadata() {
         ShardRouter router = runtime.node().router();
         ShardHandle metadata = router.metadata();
-        if (metadata.isLeaderOutdated()) {
-            return Metadata.LEADER_OUTDATED;
-        }
         if (isLed(metadata)) {
             return metadata.isCatalogCurrent() ? Metadata.CURRENT : Metadata.LAGGING;
         }
@@ -146,9 +143,7 @@ public final class NodeHttp implements HttpGate, AutoCloseable {
         if (server != null) {
             LOG.info(
                     "Relaying HTTP to the leader, because {}",
-                    runtime.node().router().metadata().isLeaderOutdated()
-                            ? "it runs an earlier version"
-                            : isStopping ? "this node is stopping" : "this node's replica lags");
+                    isStopping ? "this node is stopping" : "this node's replica lags");
             server.disconnectClients();
         }
     }

@@ -39,7 +39,7 @@ record NodeLevels(List<NodeShard> shards, ClusterSettings settings) {
         for (NodeAddress node : nodes()) {
             String problem;
             try {
-                if (LevelQuery.supports(node, settings.identity(), "", level)) {
+                if (LevelQuery.newestOf(node, settings.identity()) >= level.number()) {
                     continue;
                 }
                 problem = "runs an earlier version; finish the upgrade";

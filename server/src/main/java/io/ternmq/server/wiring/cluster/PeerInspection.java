@@ -60,10 +60,12 @@ final class PeerInspection {
                 .byName();
     }
 
-    /** Returns null if the node's version has no list of problems. */
-    static @Nullable ProblemReport problems(ClusterNode own, NodeAddress node, long timeoutMs) throws IOException {
+    static ProblemReport problems(ClusterNode own, NodeAddress node, long timeoutMs) throws IOException {
         String response = own.requestInspection(node, PROBLEMS, timeoutMs);
-        return response == null ? null : RecordCodec.decode(Base64.getDecoder().decode(response), ProblemReport.class);
+        if (response == null) {
+            throw new IOException(node + " runs a version before 0.5");
+        }
+        return RecordCodec.decode(Base64.getDecoder().decode(response), ProblemReport.class);
     }
 
     private static String encode(Object value) {

@@ -41,8 +41,6 @@ public final class PeerProblems implements OtherNodes {
     /** Longer than the pause between two periodic requests. */
     private static final long FAILURE_GAP_MS_MAX = 25_000;
 
-    private static final String OLDER_VERSION = "0.3 or older";
-
     private final NodeRuntime runtime;
     private final NodeAddress own;
     private final String zone;
@@ -83,15 +81,6 @@ public final class PeerProblems implements OtherNodes {
         return shard >= shards.size() || shards.get(shard).node() == null;
     }
 
-    @Override
-    public boolean isLedByOlderNode(int shard) {
-        NodeAddress leader = shard < shards.size() ? shards.get(shard).remoteLeader() : null;
-        List<Peer> leading = currentPeers().stream()
-                .filter(peer -> peer.address.equals(leader))
-                .toList();
-        return responsesOf(leading).stream().anyMatch(response -> response.report() == null);
-    }
-
     private static List<Response> responsesOf(List<Peer> asked) {
         CompletableFuture.allOf(asked.stream().map(Peer::refresh).toArray(CompletableFuture[]::new))
                 .completeOnTimeout(null, RESPONSE_MS_MAX, TimeUnit.MILLISECONDS)
@@ -103,9 +92,7 @@ public final class PeerProblems implements OtherNodes {
     public Gathered gather(List<HealthProblem> ownProblems) {
         List<Peer> all = currentPeers();
         List<Response> responses = responsesOf(all);
-        List<ProblemReport> reports = responses.stream()
-                .flatMap(response -> Stream.ofNullable(response.report()))
-                .toList();
+        List<ProblemReport> reports = responses.stream().map(Response::report).toList();
         List<HealthProblem> conditions =
                 reports.stream().flatMap(report -> report.conditions().stream()).toList();
 
@@ -116,8 +103,7 @@ public final class PeerProblems implements OtherNodes {
         between.report("nodes", found);
         return new Gathered(
                 Merges.concat(conditions, between.current()),
-                reports.stream().flatMap(report -> report.sampled().stream()).toList(),
-                reports.size() < responses.size());
+                reports.stream().flatMap(report -> report.sampled().stream()).toList());
     }
 
     /** A leader reports its silent followers. Without one, or if only this node is cut off, this node has to. */
@@ -168,12 +154,8 @@ public final class PeerProblems implements OtherNodes {
         return TimeUnit.NANOSECONDS.toMillis(runtime.nanoClock().nanoTime());
     }
 
-    /** @param report null if the node's version has no list of problems */
-    private record Response(NodeFacts facts, @Nullable ProblemReport report) {
+    private record Response(NodeFacts facts, ProblemReport report) {
         Response outdated() {
-            if (report == null) {
-                return this;
-            }
             List<HealthProblem> lasting = report.conditions().stream()
                     .filter(problem -> !ClusterRules.isStarting(problem))
                     .toList();
@@ -216,15 +198,13 @@ public final class PeerProblems implements OtherNodes {
             }
         }
 
-        private NodeFacts facts(@Nullable ProblemReport report, long sentMs) {
-            return report == null
-                    ? new NodeFacts(address.toString(), OLDER_VERSION, null, Integer.MIN_VALUE, Integer.MAX_VALUE)
-                    : new NodeFacts(
-                            address.toString(),
-                            report.version(),
-                            report.zone(),
-                            report.timeMs() - runtime.clock().time(),
-                            report.timeMs() - sentMs);
+        private NodeFacts facts(ProblemReport report, long sentMs) {
+            return new NodeFacts(
+                    address.toString(),
+                    report.version(),
+                    report.zone(),
+                    report.timeMs() - runtime.clock().time(),
+                    report.timeMs() - sentMs);
         }
 
         private synchronized void onResponse(Response received) {

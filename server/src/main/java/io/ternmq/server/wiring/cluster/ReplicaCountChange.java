@@ -7,7 +7,6 @@ import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.node.LocalShard;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.server.settings.ReplicaCount;
 import io.ternmq.server.wiring.NodeRuntime;
 import java.util.List;
@@ -49,8 +48,6 @@ final class ReplicaCountChange {
                     ErrorCode.ILLEGAL,
                     "replicas: " + replicas + " (expected: at most " + nodes.size() + ", the number of nodes)");
         }
-        // A version below this level would keep to the old factor, and undo the change when it leads.
-        levels.require(Feature.ONLINE_GROWTH.firstLevel(), "replicas: cannot be changed");
         LocalShard leader = runtime.node().router().metadata().local();
         if (leader == null) {
             throw new RejectedException(ErrorCode.STOPPED, "the metadata shard's leader has changed; try again");

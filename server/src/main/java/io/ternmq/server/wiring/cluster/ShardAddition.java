@@ -6,14 +6,12 @@ import io.ternmq.cluster.config.NodeAddress;
 import io.ternmq.node.LocalShard;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.server.settings.DataDirectory;
 import io.ternmq.server.settings.NewShard;
 import io.ternmq.server.settings.NodeConfig;
 import io.ternmq.server.wiring.NodeRuntime;
 import io.ternmq.shard.catalog.AddedShard;
 import io.ternmq.shard.catalog.Catalog;
-import io.ternmq.shard.legacy.ReplicaVersions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -152,20 +150,13 @@ public final class ShardAddition implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns whether the levels of the node's shards show that its version can add one, even while it is down. */
-    private boolean canAddShards(NodeAddress node) {
-        return shards.stream()
-                .anyMatch(shard -> shard.members().contains(node)
-                        && ReplicaVersions.levelOf(shard.catalog()).has(Feature.ONLINE_GROWTH));
-    }
-
     /** Returns why the node cannot take the shard; null if it can. */
     private @Nullable String check(NodeAddress node, int number) throws IOException {
         String response = node.equals(config.cluster().own())
                 ? respond(number)
                 : metadata().checkShard(node, number);
         if (response == null) {
-            return "it runs an earlier version; finish the upgrade";
+            return "it runs a version before 0.5";
         }
         return response.equals(OK) ? null : response;
     }
@@ -206,9 +197,7 @@ public final class ShardAddition implements AutoCloseable {
             try {
                 problem = check(node, number);
             } catch (IOException unreachable) {
-                problem = canAddShards(node)
-                        ? null
-                        : "it does not respond, so its version is unknown; start it, or remove it from the cluster";
+                continue; // it starts the shard when it is back start it, or remove it from the cluster";
             }
             if (problem != null) {
                 throw new RejectedException(ErrorCode.ILLEGAL, node + " cannot take a new shard: " + problem);

@@ -65,9 +65,6 @@ final class OutboxFaults {
         applications.forEach(Machine::kill);
         site.setWritable(fault.servers(), AdminClient.PLAIN_TOPIC, true);
         readOnly.complete(Outcome.OK);
-        if (released.ignoresTakenRows()) {
-            site.handBack();
-        }
         long newest = site.newestRow();
         applications.forEach(application -> site.startOn(fault.servers(), application, released));
         site.awaitPickedUp(newest);

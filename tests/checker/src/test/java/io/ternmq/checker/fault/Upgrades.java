@@ -15,7 +15,7 @@ import java.util.Optional;
 final class Upgrades {
     private Upgrades() {}
 
-    /** One server, or all, also go back and forth before they finalize. An embedded queue cannot go back to 0.1. */
+    /** One server, or all, also go back and forth before they finalize.  */
     static void upgrade(Injection fault) {
         if (fault.target instanceof ServerTarget servers) {
             Optional<Version> ofApplications = servers.releasedApplications();
@@ -34,7 +34,7 @@ final class Upgrades {
             }
         } else {
             roll(fault, fault.upgrade, fault.target.upgradeOrder());
-            if (fault.target instanceof FileTarget file && !file.firstVersion().isFirstRelease()) {
+            if (fault.target instanceof FileTarget file) {
                 roll(fault, file.firstVersion(), file.upgradeOrder());
                 roll(fault, fault.upgrade, file.upgradeOrder());
             }

@@ -16,8 +16,6 @@ import java.util.Optional;
  * server of its own. Only a failover hits these machines. Thread-safe.
  */
 public final class OutboxSite {
-    /** The statement that {@code docs/reference/older-versions.md} gives for a rollback. */
-    private static final String HAND_BACK = "UPDATE tern_outbox_waiting SET half = NULL WHERE half = 'outbox relay'";
 
     private final Testbed testbed;
     private final Version current;
@@ -72,7 +70,7 @@ public final class OutboxSite {
         database = promoted;
     }
 
-    /** Call it once, and only after an upgrade, because release 0.3 would relay this application's messages. */
+    /** Call it once. */
     public void startSecondApplication() {
         otherServer.install(current.tern(
                 "server", "--data", otherServer.data(), "--host", otherServer.address(), "--port", ServerTarget.PORT));
@@ -118,13 +116,9 @@ public final class OutboxSite {
         }
     }
 
-    /** Waits until a relay has taken a row, which release 0.3 then does not see. */
+    /** Waits until a relay has taken a row. */
     public void awaitTakenRow() {
         awaitCount("see a row that the relay has taken", "half IS NOT NULL", true);
-    }
-
-    public void handBack() {
-        Sql.insist(database, "hand back the rows in", () -> Sql.run(url(), HAND_BACK));
     }
 
     /** Returns the key of the newest row. */

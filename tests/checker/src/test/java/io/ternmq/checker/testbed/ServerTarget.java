@@ -276,9 +276,8 @@ public final class ServerTarget implements Target {
         command.addAll(bootstrapFlags.getOrDefault(machine, List.of()));
         Stream.concat(settings.stream(), layoutSettings(machine).stream())
                 .forEach(setting -> command.addAll(List.of("--set", setting)));
-        sites.ifPresent(
-                both -> both.settings(machine, version).forEach(setting -> command.addAll(List.of("--set", setting))));
-        if (erasesSoon && version.isOnClassPath()) { // the releases do not know the setting
+        sites.ifPresent(both -> both.settings(machine).forEach(setting -> command.addAll(List.of("--set", setting))));
+        if (erasesSoon) {
             command.addAll(List.of("--set", "log.erasure-time=1m"));
         }
         certificates

@@ -70,14 +70,13 @@ public final class Sites {
                 .toList();
     }
 
-    /** Release 0.4 has only ordinary backups. They are frequent, because each lets the site delete freed segments. */
-    List<String> settings(Machine machine, Version version) {
+    /** The ordinary backups are frequent, because each lets the site delete freed segments. */
+    List<String> settings(Machine machine) {
         return List.of(
-                        "backup.destination=" + store.destination(nameOf(machine)),
-                        "backup.interval=20s",
-                        "backup.keep=3",
-                        "backup.continuous=true")
-                .subList(0, version.isOnClassPath() ? 4 : 3);
+                "backup.destination=" + store.destination(nameOf(machine)),
+                "backup.interval=20s",
+                "backup.keep=3",
+                "backup.continuous=true");
     }
 
     /** Starts a machine that is held down with {@code --standby}. */

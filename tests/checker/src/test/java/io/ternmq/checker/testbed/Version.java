@@ -21,15 +21,6 @@ public record Version(Path distribution, boolean isOnClassPath) {
         return distribution.resolve("bin").resolve("tern");
     }
 
-    public boolean isFirstRelease() {
-        return Files.exists(distribution.resolve("lib").resolve("ternmq-log-0.1.0-SNAPSHOT.jar"));
-    }
-
-    /** Returns whether its outbox overlooks the rows that a newer relay has taken, as release 0.3 does. */
-    public boolean ignoresTakenRows() {
-        return Files.exists(distribution.resolve("lib").resolve("ternmq-log-0.3.0.jar"));
-    }
-
     List<String> tern(Object... arguments) {
         List<String> words = new ArrayList<>(List.of(launcher().toString()));
         Stream.of(arguments).forEach(argument -> words.add(argument.toString()));

@@ -231,18 +231,6 @@ public final class Application {
         }
     }
 
-    private void afterUpgrade(Runnable start) {
-        if (Phase.UPGRADED.hasBegun(settings.directory())) {
-            start.run();
-            return;
-        }
-        Runnable later = () -> {
-            await(Phase.UPGRADED);
-            start.run();
-        };
-        new Thread(later, "after the upgrade").start();
-    }
-
     private Rest rest() {
         return new Rest(Duration.ofSeconds(7), login);
     }
@@ -361,9 +349,9 @@ public final class Application {
                         java,
                         settings.address().startsWith("file:") ? 40 : 200,
                         new CompactionWorkload(java)::step);
-            case BATCH_HANDLERS -> afterUpgrade(this::startBatchHandler);
-            case KAFKA_TRANSACTIONS -> afterUpgrade(this::startTransforming);
-            case KAFKA_STREAMS -> afterUpgrade(this::startBank);
+            case BATCH_HANDLERS -> startBatchHandler();
+            case KAFKA_TRANSACTIONS -> startTransforming();
+            case KAFKA_STREAMS -> startBank();
             case LANES -> startLanes();
             case FAIR_KEYS -> startFairKeys();
             case RECEIVERS -> startReceiver();

@@ -9,8 +9,6 @@ import java.nio.file.Path;
 public enum Phase {
     /** The first application has created the topics and groups. */
     CREATED,
-    /** No process runs release 0.1, which lacks Kafka's transactions and can lose the rest of a batch. */
-    UPGRADED,
     /** No rollback follows, so an embedded queue finalizes its upgrade. */
     FINALIZING,
     /** Senders stop. Consumers go on. */

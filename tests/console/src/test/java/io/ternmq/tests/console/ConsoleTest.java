@@ -165,10 +165,10 @@ class ConsoleTest extends ConsoleScenarios {
 
     @Test
     void anUpgradeIsFinalizedAndAShardIsAdded(@TempDir Path other) throws IOException {
-        try (Console own = Console.start(Console.Setup.CLUSTER, other, "feature.level=2")) {
+        try (Console own = Console.start(Console.Setup.CLUSTER, other, "feature.level=6")) {
             page.go(own.page("settings"));
             page.click("Finalize upgrade");
-            page.sees("The feature level rises to 6");
+            page.sees("The feature level rises to 7");
             page.click("Finalize upgrade");
             page.sees("The upgrade is final");
             page.seesNoMore("Finalize upgrade");

@@ -11,26 +11,26 @@ enum Row {
     MEMORY(Kind.ENGINE),
     FILE(Kind.ENGINE),
     SERVER(Kind.ENGINE),
-    SHARDED(Kind.ENGINE, Feature.FORWARDING),
+    SHARDED(Kind.ENGINE),
     OUTBOX(Kind.ENGINE),
     POSTGRESQL(Kind.ENGINE),
     MARIADB(Kind.ENGINE),
 
     PLAIN(Kind.SEND),
-    BATCH(Kind.SEND, Feature.STORED_BATCHES),
+    BATCH(Kind.SEND),
     ASYNC(Kind.SEND),
-    DELAYED(Kind.SEND, Feature.SEND_OPTIONS),
-    KEYED_JOB(Kind.SEND, Feature.KEYED_JOBS, Feature.REUSABLE_JOB_IDS),
+    DELAYED(Kind.SEND),
+    KEYED_JOB(Kind.SEND),
     HALF_MESSAGE(Kind.SEND),
     /** A send that joins a database transaction. */
     JOINED(Kind.SEND),
     BACKLOG(Kind.SEND),
     HTTP(Kind.SEND),
-    KAFKA(Kind.SEND, Feature.PRODUCER_STATE, Feature.KAFKA_ACCESS, Feature.CLUSTER_ID),
+    KAFKA(Kind.SEND),
     MQTT(Kind.SEND),
 
     PRIORITY(Kind.MESSAGE),
-    EXPIRING(Kind.MESSAGE, Feature.MESSAGE_EXPIRY),
+    EXPIRING(Kind.MESSAGE),
     LARGE(Kind.MESSAGE),
     /** Binary keys and headers, and null bodies. */
     BINARY(Kind.MESSAGE),
@@ -39,11 +39,11 @@ enum Row {
     COMPACTED(Kind.TOPIC, Feature.LOG_CLEANER),
     /** The server frees its segments all the time, and only the second team's messages may leave with them. */
     SHORT_RETENTION(Kind.TOPIC, Feature.FREED_RANGES),
-    RESIZED(Kind.TOPIC, Feature.PARTITION_FENCES, Feature.PARTITION_MAPS, Feature.PARTITION_EPOCHS),
+    RESIZED(Kind.TOPIC),
 
     ORDERED(Kind.GROUP),
     BY_OFFSET(Kind.GROUP),
-    FAIR(Kind.GROUP, Feature.FAIR_KEYS),
+    FAIR(Kind.GROUP),
     RATE_LIMIT(Kind.GROUP),
     LANES(Kind.GROUP),
     FILTERS(Kind.GROUP),
@@ -57,16 +57,16 @@ enum Row {
     SLOW_HANDLERS(Kind.GROUP),
     PAUSES(Kind.GROUP),
     BROADCAST(Kind.GROUP),
-    MQTT_SESSION(Kind.GROUP, Feature.NARROW_HOLDS),
+    MQTT_SESSION(Kind.GROUP),
     REQUEST_REPLY(Kind.GROUP),
     DEAD_LETTER_CHAIN(Kind.GROUP),
     /** Reads, resets, purges, lookups and schedules. */
     LOG_CALLS(Kind.GROUP),
 
-    STORED_QUOTA(Kind.CLIENT, Feature.USER_QUOTAS, Feature.PAYERS),
+    STORED_QUOTA(Kind.CLIENT),
     RATE_QUOTA(Kind.CLIENT),
     /** The application has a provider's tokens, and the rights and quotas of its subgroup there. */
-    EXPIRING_LOGIN(Kind.CLIENT, Feature.PROVIDER_LOGIN, Feature.PROVIDER_NAMES, Feature.TEAM_QUOTAS),
+    EXPIRING_LOGIN(Kind.CLIENT),
     SECOND_TEAM(Kind.CLIENT),
 
     LOST_RESPONSE(Kind.EVENT),
@@ -75,7 +75,7 @@ enum Row {
     RESTART(Kind.EVENT),
     RESTORE(Kind.EVENT),
     /** A standby follows the continuous backup, and replaces the server. */
-    SITE_SWITCH(Kind.EVENT, Feature.STANDBY),
+    SITE_SWITCH(Kind.EVENT),
     COPY(Kind.EVENT),
     /** All connections to the database break, and the new primary has every commit. */
     DATABASE_FAILOVER(Kind.EVENT),

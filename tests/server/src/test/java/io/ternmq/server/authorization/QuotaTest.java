@@ -938,23 +938,21 @@ class QuotaTest {
     }
 
     @Test
-    void aQuotaNeedsTheNewestFeatureLevelAndAUser(@TempDir Path other) throws Exception {
-        for (String level : List.of("4", "5")) {
-            try (var plain = ServerFixture.start(other.resolve(level), "feature.level=" + level)) {
-                var tern = new CommandRun();
-                assertThat(tern.run(
-                                "user",
-                                "quota",
-                                "--default",
-                                "--connections",
-                                "1",
-                                "--connect",
-                                plain.address(),
-                                "--timeout",
-                                "60"))
-                        .isEqualTo(1);
-                assertThat(tern.err()).contains(level.equals("4") ? "setting a quota" : "users: none");
-            }
+    void aQuotaNeedsAUser(@TempDir Path other) throws Exception {
+        try (var plain = ServerFixture.start(other)) {
+            var tern = new CommandRun();
+            assertThat(tern.run(
+                            "user",
+                            "quota",
+                            "--default",
+                            "--connections",
+                            "1",
+                            "--connect",
+                            plain.address(),
+                            "--timeout",
+                            "60"))
+                    .isEqualTo(1);
+            assertThat(tern.err()).contains("users: none");
         }
     }
 

@@ -3,9 +3,9 @@ package io.ternmq.server.cli;
 import static io.ternmq.server.cli.DocumentedCluster.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.fixtures.LastRelease;
 import io.ternmq.server.NodePorts;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows docs/reference/older-versions.md with a released cluster that has neither users nor a secret. */
+/** Follows docs/operate/upgrade.md with a released cluster that has neither users nor a secret. */
 @Tag("soak")
 class NodeSecretUpgradeTest {
     private final TestNode[] nodes = new TestNode[3];
@@ -70,10 +70,7 @@ class NodeSecretUpgradeTest {
     }
 
     private static List<String> released() throws IOException {
-        Process build = new ProcessBuilder("../checker/build-released", "0.4")
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        String home = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        String home = LastRelease.directory().toString();
         return List.of("env", "TERN_CACHE=/dev/null", "TERN_JAVA_OPTS=-XX:TieredStopAtLevel=1", home + "/bin/tern");
     }
 

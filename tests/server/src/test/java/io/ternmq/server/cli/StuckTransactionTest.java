@@ -6,23 +6,15 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ternmq.http.api.AlertResource;
-import io.ternmq.protocol.codec.RecordCodec;
-import io.ternmq.protocol.remoting.AdminCallRequest;
-import io.ternmq.protocol.remoting.AdminCallResponse;
 import io.ternmq.server.HttpApi;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
-import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.ProducerFencedException;
@@ -103,70 +95,10 @@ class StuckTransactionTest {
     }
 
     @Test
-    void thePreviousVersionNeverMeetsTheNewAlertMetric() throws Exception {
-        try (var server = ServerFixture.start(folder, "feature.level=2", "grpc.enabled=false", "mqtt.enabled=false")) {
-            var tern = new ServerCommands(server.address());
-            var api = new HttpApi(server.server().httpPorts().get(0), "");
-            assertThat(api.get("kafka-transactions").get("items")).isEmpty();
-            assertThat(api.text("GET", "definitions", ""))
-                    .contains("far-behind")
-                    .doesNotContain("transaction-age");
-            assertThat(api.send("PUT", "alerts/rules/mine", "{\"watch\": \"transaction-age\"}")
-                            .body())
-                    .contains("tern upgrade finalize");
-
-            tern.succeed("upgrade finalize");
-
-            tern.succeed("alert rules");
-            assertThat(tern.out()).containsPattern("stuck-transaction +transaction-age +900");
-            for (String operation : List.of("alerts.rules", "definitions.export")) {
-                assertThat(callAsOldClient(api, operation))
-                        .contains("BACKUP_AGE")
-                        .doesNotContain("TRANSACTION_AGE");
-            }
-        }
-    }
-
-    @Test
     void aReadingAsksTheLeaderOnlyForReleasedMetrics() throws Exception {
         List<String> released = Files.readAllLines(Path.of("src/test/resources/released/wire.txt"));
         assertThat(AlertResource.SAMPLED_METRICS)
                 .isNotEmpty()
                 .allMatch(metric -> released.contains("constant AlertMetric." + metric.name()));
-    }
-
-    @Test
-    void thePreviousVersionNeverMeetsTheNewRights() throws Exception {
-        try (var server = ServerFixture.start(folder.resolve("data"), "grpc.enabled=false", "mqtt.enabled=false")) {
-            var tern = new ServerCommands(server.address());
-            Path saved = folder.resolve("root");
-            tern.succeed("user create root --role admin --save " + saved);
-            tern.succeed("token create root --json --credentials " + saved);
-            var api =
-                    new HttpApi(server.server().httpPorts().get(0), tern.json().text("secret", ""));
-            tern.succeed(
-                    "grant add root --send orders --create orders --view salaries --transactional-id pay --credentials "
-                            + saved);
-            assertThat(tern.out()).contains("orders=send,create", "salaries=view", "transaction:pay");
-            assertThat(List.of(callAsOldClient(api, "accounts.list"), callAsOldClient(api, "accounts.get", "root")))
-                    .allSatisfy(result -> assertThat(result)
-                            .contains("orders", "SEND")
-                            .doesNotContain("CREATE", "VIEW", "salaries", "pay"));
-        }
-    }
-
-    private static String callAsOldClient(HttpApi api, String operation, String... arguments) throws Exception {
-        List<byte[]> encoded = Stream.of(arguments).map(RecordCodec::encode).toList();
-        byte[] call = RecordCodec.encode(new AdminCallRequest(operation, "", "test", encoded, 0));
-        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + api.port() + "/api/v1/admin/calls"))
-                .header("Content-Type", "application/octet-stream")
-                .POST(HttpRequest.BodyPublishers.ofByteArray(call));
-        if (!api.token().isEmpty()) {
-            request.header("Authorization", "Bearer " + api.token());
-        }
-        byte[] response = api.client()
-                .send(request.build(), HttpResponse.BodyHandlers.ofByteArray())
-                .body();
-        return new String(RecordCodec.decode(response, AdminCallResponse.class).result(), StandardCharsets.ISO_8859_1);
     }
 }

@@ -41,17 +41,10 @@ class UnevenPartitionsTest {
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
         server = ServerFixture.start(
-                folder,
-                "broker.port=" + NodePorts.find(1).get(0),
-                "grpc.enabled=false",
-                "server.shards=3",
-                "feature.level=2");
+                folder, "broker.port=" + NodePorts.find(1).get(0), "grpc.enabled=false", "server.shards=3");
         tern = new ServerCommands(server.address());
         rest = new HttpApi(server.server().httpPorts().get(0), "");
         mq = PatientClient.open("tern://" + server.address());
-        // It is in the first shard, which the extra partitions of all later topics therefore avoid.
-        tern.succeed("topic create old --partitions 13");
-        tern.succeed("upgrade finalize");
     }
 
     @AfterAll
@@ -61,7 +54,7 @@ class UnevenPartitionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"one,1", "two,2", "five,5", "old,13"})
+    @CsvSource({"one,1", "two,2", "five,5", "thirteen,13"})
     void clientsAgreeOnEachKeysPartitionWhileATopicGrows(String topic, int total) throws Exception {
         tern.succeed("topic create " + topic + " --partitions " + total);
         assertKeysAgree(topic, total);

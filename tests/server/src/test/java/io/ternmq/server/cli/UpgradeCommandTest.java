@@ -1,21 +1,22 @@
 package io.ternmq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.ternmq.Message;
-import io.ternmq.MessageSelection;
 import io.ternmq.TernMQ;
-import io.ternmq.UnsupportedException;
+import io.ternmq.fixtures.LastRelease;
+import io.ternmq.protocol.codec.RecordCodec;
+import io.ternmq.protocol.remoting.AdminCallRequest;
+import io.ternmq.protocol.remoting.AdminCallResponse;
 import io.ternmq.server.ChildJvm;
 import io.ternmq.server.HttpApi;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -46,6 +47,7 @@ class UpgradeCommandTest {
     @ValueSource(strings = {"command", "rest", "java"})
     void allShardsKeepTheirLevelUntilTheUpgradeIsFinalized(String way) throws Exception {
         String port = "broker.port=" + NodePorts.find(1).get(0);
+        // A level below 6 counts as 6.
         ServerFixture.start(folder, port, "grpc.enabled=false", "feature.level=2")
                 .close();
         try (var server = ServerFixture.start(folder, port, "grpc.enabled=false");
@@ -58,12 +60,12 @@ class UpgradeCommandTest {
             tern.succeed("doctor");
             assertThat(tern.out())
                     .containsPattern("warn +retention .* stopped \\(lag 0")
-                    .containsPattern("warn +upgrade +feature level 2 of 7")
+                    .containsPattern("warn +upgrade +feature level 6 of 7")
                     .contains("tern upgrade finalize");
             tern.fail("upgrade finalize --level 8");
             assertThat(tern.err()).contains("level: 8 (expected: at most 7");
-            assertThat(mq.admin().featureLevel()).isEqualTo(2);
-            assertThat(folder.resolve("format")).doesNotExist();
+            assertThat(mq.admin().featureLevel()).isEqualTo(6);
+            assertThat(folder.resolve("format")).hasContent("5");
 
             switch (way) {
                 case "command" -> tern.succeed("upgrade finalize");
@@ -90,88 +92,67 @@ class UpgradeCommandTest {
     }
 
     @Test
-    void aMessageWithAnExpiryIsRejectedUntilTheUpgradeIsFinalized() throws Exception {
-        try (var server = ServerFixture.start(folder, "grpc.enabled=false", "feature.level=4");
-                TernMQ mq = PatientClient.open("tern://" + server.address())) {
+    void aClientBeforeTheLastReleaseIsToldToUpgrade() throws Exception {
+        try (var server = ServerFixture.start(folder, "grpc.enabled=false")) {
             var api = new HttpApi(server.server().httpPorts().get(0), "");
-            String path = "topics/codes/messages?expire-after=1h";
-            Message code = Message.to("codes").expireAfter(Duration.ofHours(1));
-            assertThatThrownBy(() -> mq.send(code))
-                    .isInstanceOf(UnsupportedException.class)
-                    .hasMessageContaining("tern upgrade finalize");
-            assertThat(api.send("POST", path, "{}").body()).contains("tern upgrade finalize");
+            byte[] call = RecordCodec.encode(new AdminCallRequest("alerts.rules", "", "test", List.of(), 5));
+            var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + api.port() + "/api/v1/admin/calls"))
+                    .header("Content-Type", "application/octet-stream")
+                    .POST(HttpRequest.BodyPublishers.ofByteArray(call));
 
-            mq.admin().finalizeUpgrade();
-            mq.send(code);
-            api.json("POST", path, "{}");
-            assertThat(mq.admin().messages("codes").browse(MessageSelection.ALL))
-                    .hasSize(2)
-                    .allSatisfy(stored -> assertThat(stored.expiresAt().orElseThrow())
-                            .isAfter(stored.sentAt().plus(Duration.ofMinutes(50))));
-        }
-    }
+            byte[] response = api.client()
+                    .send(request.build(), HttpResponse.BodyHandlers.ofByteArray())
+                    .body();
 
-    @Test
-    void anEmbeddedQueueTakesLevelThreeUnlessItIsHeldBackOrOnlyCopied() {
-        Path data = folder.resolve("data");
-        try (var server = ServerFixture.start(data, "feature.level=2")) {
-            new ServerCommands(server.address()).succeed("pub orders --body hello");
+            assertThat(RecordCodec.decode(response, AdminCallResponse.class)
+                            .rejection()
+                            .detail())
+                    .contains("0.5 or later", "upgrade the TernMQ dependency");
         }
-        new ServerCommands("").succeedAlone("copy", "file:" + data, "file:" + folder.resolve("copy"));
-        try (TernMQ mq =
-                TernMQ.at("file:" + data).set("upgrade.finalize", "false").open()) {
-            assertThat(mq.admin().featureLevel()).isEqualTo(2);
-        }
-        assertThat(data.resolve("format")).doesNotExist();
-
-        try (TernMQ mq = TernMQ.open("file:" + data)) {
-            assertThat(mq.admin().featureLevel()).isEqualTo(3);
-            assertThat(data.resolve("format")).hasContent("2");
-            assertThat(mq.admin().finalizeUpgrade()).isTrue();
-        }
-        assertThat(data.resolve("format")).hasContent("6");
     }
 
     @Test
     @Tag("slow")
-    void finalizingNeedsEveryNodeAndThenLocksTheReleasedVersionOut() throws Exception {
-        String released = System.getenv("TERN_RELEASED");
-        assumeTrue(released != null, "needs TERN_RELEASED; see tests/checker/build-released");
-        List<String> releasedTern = ChildJvm.command("256m", released + "/lib/*", Main.class.getName());
+    void aClusterBelowLevelSixMustStopAndFinalizingNeedsEveryNode() throws Exception {
+        List<String> released = ChildJvm.command("256m", LastRelease.directory() + "/lib/*", Main.class.getName());
         List<Integer> ports = NodePorts.find(3);
-        List<String> third = arguments(ports, 2);
         List<TestNode> nodes = new ArrayList<>();
         try {
-            for (int i = 0; i < 2; i++) {
-                nodes.add(new TestNode.InProcess(arguments(ports, i, "--set", "feature.level=2"), () -> false));
-            }
-            nodes.add(new TestNode.Forked(releasedTern, third, folder.resolve("released.log")));
-            for (TestNode node : nodes) {
-                node.awaitReady();
+            for (int i = 0; i < 3; i++) {
+                List<String> arguments = arguments(ports, i, "--set", "feature.level=5");
+                nodes.add(new TestNode.Forked(released, arguments, folder.resolve(i + ".log")));
             }
             var tern = new ServerCommands("127.0.0.1:" + ports.get(0));
             await().atMost(TestNode.TIMEOUT).untilAsserted(() -> tern.succeed("pub orders --body before"));
+            await().atMost(TestNode.TIMEOUT)
+                    .untilAsserted(() -> assertThat(folder.resolve("n2/format")).hasContent("4"));
+
+            nodes.get(2).stop();
+            nodes.set(2, new TestNode.InProcess(arguments(ports, 2), () -> false));
+            assertThat(nodes.get(2).awaitFailure()).contains("feature level 5", "Stop all nodes", "upgrade finalize");
+            assertThat(folder.resolve("n2/format")).hasContent("4");
+
+            nodes.get(0).stop();
+            nodes.get(1).stop();
+            for (int i = 0; i < 2; i++) {
+                nodes.set(i, new TestNode.InProcess(arguments(ports, i), () -> false));
+            }
             await().atMost(TestNode.TIMEOUT).untilAsserted(() -> {
-                int unused = tern.alone(
-                        "cluster", "transfer", "127.0.0.1:" + ports.get(2), "--node", "127.0.0.1:" + ports.get(0));
                 tern.fail("upgrade finalize");
-                assertThat(tern.err()).contains("upgrade every node first", ports.get(2) + " runs 0.1");
+                assertThat(tern.err()).contains(ports.get(2) + " does not respond");
             });
+            tern.succeed("upgrade status");
+            assertThat(tern.out()).contains("feature level 6");
+
+            nodes.set(2, new TestNode.Forked(released, arguments(ports, 2), folder.resolve("back.log")));
+            nodes.get(2).awaitReady();
             await().atMost(TestNode.TIMEOUT).untilAsserted(() -> {
-                int unused = tern.alone(
-                        "cluster", "transfer", "127.0.0.1:" + ports.get(0), "--node", "127.0.0.1:" + ports.get(0));
                 tern.fail("upgrade finalize");
                 assertThat(tern.err()).contains(ports.get(2) + " runs an earlier version");
             });
 
             nodes.get(2).stop();
-            await().atMost(TestNode.TIMEOUT).untilAsserted(() -> {
-                tern.fail("upgrade finalize");
-                assertThat(tern.err()).contains(ports.get(2) + " does not respond");
-            });
-
-            nodes.set(2, new TestNode.InProcess(third, () -> false));
-            nodes.get(2).awaitReady();
+            nodes.set(2, new TestNode.InProcess(arguments(ports, 2), () -> false));
             await().atMost(TestNode.TIMEOUT).untilAsserted(() -> tern.succeed("upgrade finalize"));
             await().atMost(TestNode.TIMEOUT)
                     .untilAsserted(() -> assertThat(folder.resolve("n2/format")).hasContent("6"));
@@ -179,8 +160,8 @@ class UpgradeCommandTest {
             assertThat(tern.out()).contains("before");
 
             nodes.get(2).stop();
-            nodes.set(2, new TestNode.Forked(releasedTern, third, folder.resolve("locked-out.log")));
-            assertThat(nodes.get(2).awaitFailure()).contains("has format 6", "Nothing was changed");
+            nodes.set(2, new TestNode.Forked(released, arguments(ports, 2), folder.resolve("locked-out.log")));
+            assertThat(nodes.get(2).awaitFailure()).contains("has feature level 7", "Nothing was changed");
         } finally {
             for (TestNode node : nodes) {
                 node.kill();

@@ -170,18 +170,6 @@ class ClientBatchesTest {
         }
     }
 
-    @Test
-    void noBatchIsStoredBeforeTheUpgradeIsFinalized(@TempDir Path folder) throws IOException {
-        try (KafkaSetup old = KafkaSetup.server(folder, 1, "feature.level=2");
-                TernMQ mq = PatientClient.open(old.url())) {
-            mq.admin().putTopic(topic, 1);
-            sendTwice(mq, "usual");
-
-            assertHalvesEqual(fields(lease(mq)));
-            assertThat(isLastInBatch(mq)).isFalse();
-        }
-    }
-
     @ParameterizedTest
     @CsvSource({"zstd, key, false", "snappy, '\t', false", "lz4, a key, false", "gzip, key, true", "none, '\t', true"})
     void aKafkaKeyIsAnOrderingKey(String codec, String prefix, boolean isSplit) {

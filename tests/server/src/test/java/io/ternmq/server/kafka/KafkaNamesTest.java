@@ -1,7 +1,6 @@
 package io.ternmq.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -48,14 +47,13 @@ class KafkaNamesTest {
     private HttpApi api;
     private Admin admin;
 
-    private void start(String setting) throws IOException {
+    private void start() throws IOException {
         server = ServerFixture.start(
                 folder,
                 "grpc.enabled=false",
                 "mqtt.enabled=false",
                 "server.shards=2",
-                "broker.port=" + NodePorts.find(1).get(0),
-                setting);
+                "broker.port=" + NodePorts.find(1).get(0));
         api = new HttpApi(server.server().httpPorts().get(0), "");
         admin = Admin.create(settings());
     }
@@ -103,7 +101,7 @@ class KafkaNamesTest {
     @Test
     void groupsKeepTheirNamesAndOffsetsAcrossARestart() throws Exception {
         List<String> names = List.of("team/app", "east,west", " padded ", "two\nlines", "..", "100%", "*", LONG_GROUP);
-        start("feature.level=3");
+        start();
         createAndSend();
         for (String group : names) {
             admin.alterConsumerGroupOffsets(group, Map.of(FIRST, new OffsetAndMetadata(0, group)))
@@ -111,7 +109,7 @@ class KafkaNamesTest {
                     .get();
         }
         stop();
-        start("feature.level=3");
+        start();
 
         assertThat(groups()).containsAll(names);
         assertThat(admin.listTopics().names().get()).contains(TOPIC);
@@ -146,7 +144,7 @@ class KafkaNamesTest {
 
     @Test
     void deadLettersMetricsAndDefinitionsHaveTheSameNames() throws Exception {
-        start("feature.level=3");
+        start();
         createAndSend();
         for (String group : List.of("my team/\"app\"\\<b>", LONG_GROUP)) {
             String path = "groups/" + encoded(group);
@@ -173,24 +171,5 @@ class KafkaNamesTest {
                 .contains("group=\"my team/\\\"app\\\"\\\\<b>\"", TOPIC)
                 .doesNotContain("%2F");
         assertThat(api.send("GET", "groups/no%2Fsuch", "").body()).contains("no/such");
-    }
-
-    @Test
-    void longNamesNeedTheUpgradeToBeFinalized() throws Exception {
-        start("feature.level=2");
-        String path = "groups/" + encoded(LONG_GROUP);
-
-        assertThatThrownBy(this::createAndSend).hasMessageContaining("tern upgrade finalize");
-        assertThat(api.send("PUT", path, "{}").body()).contains("tern upgrade finalize");
-        try (var consumer = consumer(LONG_GROUP)) {
-            consumer.subscribe(List.of("orders"));
-            assertThatThrownBy(() -> consumer.poll(PATIENCE)).hasMessageContaining("tern upgrade finalize");
-        }
-        api.text("PUT", "groups/team%2Fapp", "{}");
-        assertThat(groups()).containsExactly("team/app");
-
-        api.text("PUT", "cluster/upgrade", "{\"level\": 3}");
-        createAndSend();
-        api.text("PUT", path, "{}");
     }
 }

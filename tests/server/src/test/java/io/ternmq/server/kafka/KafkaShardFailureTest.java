@@ -56,7 +56,6 @@ class KafkaShardFailureTest {
                 new LiveSettings(config, true),
                 new ShardRouter(List.of(shard)),
                 plan.keys(),
-                null,
                 SystemEpochClock.INSTANCE,
                 SystemNanoClock.INSTANCE);
         shards = new StandaloneShards(runtime, new NewShard(config));

@@ -85,11 +85,11 @@ class KafkaTopicSettingsTest {
     }
 
     @Test
-    void aSizeAboveTheServersLimitReadsBackAsThatLimitUntilTheUpgradeIsFinalized(@TempDir Path data) throws Exception {
+    void aSizeAboveTheServersLimitReadsBackAsThatLimit(@TempDir Path data) throws Exception {
         var topic = new ConfigResource(ConfigResource.Type.TOPIC, "large");
-        try (var older = KafkaSetup.server(data, 1, "kafka.message-size-max=6MiB", "feature.level=4");
-                Admin client = Admin.create(older.clientSettings());
-                var producer = older.producer("max.request.size=10485760")) {
+        try (var own = KafkaSetup.server(data, 1, "kafka.message-size-max=6MiB");
+                Admin client = Admin.create(own.clientSettings());
+                var producer = own.producer("max.request.size=10485760")) {
             create(client, topic.name(), Map.of("max.message.bytes", "10485760"));
             Callable<String> shown = () -> client.describeConfigs(List.of(topic))
                     .all()
@@ -98,10 +98,6 @@ class KafkaTopicSettingsTest {
                     .get("max.message.bytes")
                     .value();
             var record = new ProducerRecord<byte[], byte[]>(topic.name(), new byte[5_000_000]);
-            assertThat(shown.call()).isEqualTo("4194304");
-            assertThatThrownBy(() -> producer.send(record).get()).hasMessageContaining("tern upgrade finalize");
-
-            older.tern("upgrade finalize", data.resolve("no-credentials"));
 
             assertThat(shown.call()).isEqualTo("6291456");
             assertThat(producer.send(record).get().offset()).isZero();
@@ -164,27 +160,6 @@ class KafkaTopicSettingsTest {
                 .containsExactly(false, true, false, true, true, true);
         assertThat(records.subList(0, 5)).map(ConsumerRecord::timestamp).isEqualTo(timestamps);
         assertThat(timestamps).map(timestamp -> timestamp > 5).containsExactly(false, true, false, true, true);
-    }
-
-    @Test
-    void beforeFinalizingOnlyWhatThePreviousVersionReadsIsStored(@TempDir Path folder) throws Exception {
-        try (var held = KafkaSetup.server(folder, 1, "feature.level=2");
-                Admin old = Admin.create(held.clientSettings())) {
-            create(old, "table", Map.of("cleanup.policy", "compact", "retention.ms", "-1", "segment.bytes", "1048576"));
-            assertThat(own(old, "table")).isEqualTo(Map.of("cleanup.policy", "compact"));
-            Map.of(
-                            "cleanup.policy",
-                            "delete",
-                            "message.timestamp.type",
-                            "LogAppendTime",
-                            "delete.retention.ms",
-                            "2592000000")
-                    .forEach((name, value) -> assertThatThrownBy(() -> set(old, "table", Map.of(name, value)))
-                            .hasMessageContaining("tern upgrade finalize"));
-
-            set(old, "table", Map.of("cleanup.policy", "compact,delete", "retention.ms", "-1"));
-            assertThat(own(old, "table")).isEqualTo(Map.of("cleanup.policy", "delete", "retention.ms", "-1"));
-        }
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.ternmq.server.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.BusyException;
@@ -90,8 +89,8 @@ class OwnSendsTest {
     }
 
     @Test
-    void aRedriveToAnotherShardNeedsAFinalizedUpgrade() throws Exception {
-        try (KafkaSetup server = KafkaSetup.server(folder, 2, "feature.level=2");
+    void aRedriveReachesATopicInAnotherShard() throws Exception {
+        try (KafkaSetup server = KafkaSetup.server(folder, 2);
                 TernMQ mq = open(server)) {
             ServerAdmin admin = EngineMQ.engineOf(mq).serverAdmin();
             admin.topics().createWithTotal("single", 1, TopicAdmin.Change.NONE);
@@ -104,10 +103,6 @@ class OwnSendsTest {
             String id = deadLetters(mq, 1).get(0);
             DeadLetterQueue dead = mq.admin().deadLetters("billing");
 
-            assertThatThrownBy(() -> dead.redrive(id, message -> message.toTopic("single")))
-                    .hasMessageContaining("tern upgrade finalize");
-            assertThat(dead.unresolved()).isOne();
-            mq.admin().finalizeUpgrade();
             await().atMost(PATIENCE)
                     .ignoreException(BusyException.class)
                     .untilAsserted(() -> dead.redrive(id, message -> message.toTopic("single")));

@@ -46,7 +46,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Consumers read messages that the server then loses, and come back only after new ones have taken their offsets. */
 @Tag("soak")
@@ -115,10 +114,9 @@ class ReusedOffsetsTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void aRestoreRemovesTheMembersOfGroupsAtEitherLevel(int level) throws Exception {
-        start("data", Loss.RESTORE, "feature.level=" + level);
+    @Test
+    void aRestoreRemovesTheMembersOfGroups() throws Exception {
+        start("data", Loss.RESTORE);
         run("topic", "create", TOPIC, "--queues", "1", "--connect", url);
         KafkaConsumer<String, String> member = kafka(Map.of("group.id", "billing"));
         member.subscribe(List.of(TOPIC));

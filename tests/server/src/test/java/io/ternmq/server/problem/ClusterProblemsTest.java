@@ -6,7 +6,6 @@ import static io.ternmq.admin.problem.ProblemKind.MIXED_VERSIONS;
 import static io.ternmq.admin.problem.ProblemKind.NODE_BEHIND;
 import static io.ternmq.admin.problem.ProblemKind.NODE_DOWN;
 import static io.ternmq.admin.problem.ProblemKind.NO_LEADER;
-import static io.ternmq.admin.problem.ProblemKind.OLDER_NODE;
 import static io.ternmq.admin.problem.ProblemKind.OPEN_NODE_PORT;
 import static io.ternmq.admin.problem.ProblemKind.PROXY_FAILING;
 import static io.ternmq.admin.problem.ProblemKind.ZONE_RISK;
@@ -17,6 +16,7 @@ import io.ternmq.Health;
 import io.ternmq.Message;
 import io.ternmq.TernMQ;
 import io.ternmq.fixtures.FreePorts;
+import io.ternmq.fixtures.LastRelease;
 import io.ternmq.server.ChildJvm;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.PatientClient;
@@ -28,7 +28,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -214,47 +213,20 @@ class ClusterProblemsTest {
     }
 
     @Test
-    void aLeaderOfTheReleasedVersionReportsItsDisk() throws Exception {
-        start(0, tern(), "feature.level=4");
-        start(1, tern(), "feature.level=4");
-        start(2, ChildJvm.command("256m", released() + "/lib/*", Main.class.getName()));
+    void aLeaderOfTheReleasedVersionIsReported() throws Exception {
+        start(0, tern(), "feature.level=6");
+        start(1, tern(), "feature.level=6");
+        start(2, ChildJvm.command("256m", LastRelease.directory() + "/lib/*", Main.class.getName()));
         awaitLeader(2);
         views(0).awaitBeginOverHttp(MIXED_VERSIONS); // the leader itself serves the broker port
         assertThat(views(0).http().text("GET", "problems", "")).doesNotContain("task-failed");
-        assertThat(nodes[2].output()).doesNotContain("monitor.problems");
         for (String command : List.of("upgrade status", "upgrade finalize")) {
             assertThat(views(0).tern(command)).contains("level 7 needs a newer version on every node");
         }
 
-        // The older node logs this problem in its own words, and notifies by its own rules.
-        var withoutLog = new ProblemViews("tern://" + address(0), ports.get(0) + HTTP_PORT_ABOVE, null);
-        disk.leaveFree(24);
-        // Doctor is left out, because it inspects that node and so knows the real kind as well.
-        for (String route : List.of("problems", "health")) {
-            patiently()
-                    .untilAsserted(() -> assertThat(withoutLog.http().text("GET", route, ""))
-                            .contains(OLDER_NODE.code(), "disk nearly full"));
-        }
-        disk.makeRoom();
-        withoutLog.awaitEnd(OLDER_NODE);
-
         nodes[2].stop();
         start(2, tern());
         views(0).awaitEnd(MIXED_VERSIONS);
-    }
-
-    /** Returns the directory of version 0.3, the last one without a list of problems. */
-    static String released() throws IOException {
-        String given = System.getProperty("ternmq.released");
-        if (given != null) {
-            return given;
-        }
-        Process build = new ProcessBuilder("../checker/build-released", "0.3")
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        String directory = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        assertThat(build.onExit().join().exitValue()).as("build-released").isZero();
-        return directory;
     }
 
     private static List<String> tern() {

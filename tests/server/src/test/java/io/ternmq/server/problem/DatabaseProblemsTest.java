@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.Health;
 import io.ternmq.Message;
 import io.ternmq.TernMQ;
+import io.ternmq.fixtures.LastRelease;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.server.ChildJvm;
@@ -112,7 +113,7 @@ class DatabaseProblemsTest {
                 .filter(entry -> Path.of(entry).getFileName().toString().startsWith("postgresql-"))
                 .findFirst()
                 .orElseThrow();
-        String classPath = ClusterProblemsTest.released() + "/lib/*" + File.pathSeparator + driver;
+        String classPath = LastRelease.directory() + "/lib/*" + File.pathSeparator + driver;
         return new ProcessBuilder(ChildJvm.command("128m", classPath, Main.class.getName(), arguments))
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("released.log").toFile())

@@ -208,7 +208,7 @@ class ServerProblemsTest {
     @Test
     void problemsOfAnUpgradedAndOfARestoredServer() throws Exception {
         try (var webhook = new Webhook();
-                var server = start("old", "feature.level=3")) {
+                var server = start("old", "feature.level=6")) {
             ProblemViews views = ProblemViews.of(server, lines).notifying(webhook);
             views.awaitBegin(UPGRADE_PENDING, NO_BACKUP);
 

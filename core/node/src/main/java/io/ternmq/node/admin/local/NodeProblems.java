@@ -21,7 +21,6 @@ import io.ternmq.protocol.limit.ProblemLog;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateTable;
-import io.ternmq.protocol.upgrade.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -186,13 +185,7 @@ public final class NodeProblems {
                 .toList();
         List<HealthProblem> conditions = Merges.concat(own, theirs);
         lastConditions = conditions;
-        return new OtherNodes.Gathered(
-                conditions, Merges.concat(sampled(), gathered.sampled()), gathered.hasOlderNode());
-    }
-
-    /** Returns whether the shard's leader runs a version before 0.4. May wait for that node's response. */
-    public boolean isLedByOlderNode(ShardHandle shard) {
-        return !shard.catalog().featureLevel().has(Feature.HEALTH_RULES) && others.isLedByOlderNode(shard.number());
+        return new OtherNodes.Gathered(conditions, Merges.concat(sampled(), gathered.sampled()));
     }
 
     /** Returns what the problems mean for the clients of this node. */
@@ -231,7 +224,7 @@ public final class NodeProblems {
     private List<HealthProblem> leaderlessShards() {
         List<HealthProblem> problems = new ArrayList<>();
         for (ShardHandle shard : node.router().shards()) {
-            boolean hasLeader = shard.state() != ShardHandle.State.LEADERLESS || shard.isLeaderOutdated();
+            boolean hasLeader = shard.state() != ShardHandle.State.LEADERLESS;
             boolean isStarting = starts.isStarting(
                     shard.number(),
                     others.isOpening(shard.number()),

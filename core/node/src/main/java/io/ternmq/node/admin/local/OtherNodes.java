@@ -14,16 +14,15 @@ public interface OtherNodes {
 
         @Override
         public Gathered gather(List<HealthProblem> own) {
-            return new Gathered(List.of(), List.of(), false);
+            return new Gathered(List.of(), List.of());
         }
     };
 
     /**
      * @param conditions the problems of the nodes and between them, including the nodes that do not respond
      * @param sampled what the latest samples of their shards have found; see {@link NodeProblems#sampled}
-     * @param hasOlderNode whether a node's version has no list of problems
      */
-    record Gathered(List<HealthProblem> conditions, List<HealthProblem> sampled, boolean hasOlderNode) {}
+    record Gathered(List<HealthProblem> conditions, List<HealthProblem> sampled) {}
 
     String ownAddress();
 
@@ -34,11 +33,6 @@ public interface OtherNodes {
 
     /** Returns whether this node is still opening or copying the shard's log. */
     default boolean isOpening(int shard) {
-        return false;
-    }
-
-    /** Returns whether the shard's leader is known to have no list of problems. Waits for at most three seconds. */
-    default boolean isLedByOlderNode(int shard) {
         return false;
     }
 

@@ -37,7 +37,7 @@ record AllMonitors(ShardCalls calls, NodeProblems node, LongSupplier clockMs) im
     @Override
     public Health health() {
         OtherNodes.Gathered known = node.ofCluster();
-        return node.health(Merges.concat(known.conditions(), known.hasOlderNode() ? sample() : known.sampled()));
+        return node.health(Merges.concat(known.conditions(), known.sampled()));
     }
 
     @Override
@@ -64,22 +64,16 @@ record AllMonitors(ShardCalls calls, NodeProblems node, LongSupplier clockMs) im
                 .toList();
         List<HealthProblem> sampled = new ArrayList<>();
         for (var part : calls.each(led, (shard, admin) -> admin.monitor().problems())) {
-            try {
-                if (!part.isSuccess() && !part.failure().isUnsupported()) {
-                    throw part.failure();
-                }
-                sampled.addAll(
-                        part.isSuccess()
-                                ? part.value()
-                                : AttentionView.problems(calls.of(part.shard()).monitor(), clockMs.getAsLong()));
-            } catch (AdminException failure) {
-                // An older leader shows nothing to a caller without the role reader.
-                if (failure.kind() != AdminException.Kind.FORBIDDEN) {
-                    String name = part.shard().brokerName();
-                    sampled.add(ProblemKind.TASK_FAILED
-                            .at(name, "the groups of " + name + " cannot be checked: " + failure.detail())
-                            .withSince(Instant.ofEpochMilli(clockMs.getAsLong())));
-                }
+            if (part.isSuccess()) {
+                sampled.addAll(part.value());
+            } else if (part.failure().kind() != AdminException.Kind.FORBIDDEN) {
+                String name = part.shard().brokerName();
+                sampled.add(ProblemKind.TASK_FAILED
+                        .at(
+                                name,
+                                "the groups of " + name + " cannot be checked: "
+                                        + part.failure().detail())
+                        .withSince(Instant.ofEpochMilli(clockMs.getAsLong())));
             }
         }
         return sampled;

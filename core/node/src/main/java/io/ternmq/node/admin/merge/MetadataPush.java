@@ -2,7 +2,6 @@ package io.ternmq.node.admin.merge;
 
 import io.ternmq.node.ShardHandle;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Carries the metadata shard's changes to the other shards now. They would get the same changes later from their own
@@ -12,11 +11,9 @@ public interface MetadataPush {
     /**
      * Blocks until every shard has applied the unfinished deletions, and their names can be used again.
      *
-     * @param outdated first called for each other shard if its leader, or that of the metadata shard, runs a version
-     *     without tombstones
      * @throws io.ternmq.admin.AdminException if a shard cannot be reached; it applies the deletions when it is back
      */
-    void deletions(Consumer<ShardHandle> outdated);
+    void deletions();
 
     /** Offers the shards the current topic and group of this name. The caller checks which of them have applied it. */
     void definitions(String name, List<ShardHandle> shards);

@@ -57,9 +57,7 @@ record Replicated<V>(ShardCalls calls, Function<V, String> name, BinaryOperator<
     boolean remove(Function<AdminAreas, Boolean> remove, Function<AdminAreas, ?> settings) {
         boolean isKnown = calls.each(settings).stream().anyMatch(ShardCalls.Part::isSuccess);
         boolean existed = remove.apply(calls.metadata());
-        calls.push().deletions(outdated -> {
-            boolean unused = remove.apply(calls.of(outdated));
-        });
+        calls.push().deletions();
         return existed || isKnown;
     }
 
@@ -72,7 +70,7 @@ record Replicated<V>(ShardCalls calls, Function<V, String> name, BinaryOperator<
                 throw rejection;
             }
             try {
-                calls.push().deletions(outdated -> {});
+                calls.push().deletions();
             } catch (AdminException unfinished) {
                 rejection.addSuppressed(unfinished);
                 throw rejection;

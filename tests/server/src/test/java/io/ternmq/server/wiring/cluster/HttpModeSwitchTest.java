@@ -4,7 +4,6 @@ import static io.ternmq.server.wiring.cluster.HttpModeSwitch.Metadata.CURRENT;
 import static io.ternmq.server.wiring.cluster.HttpModeSwitch.Metadata.CUT_OFF;
 import static io.ternmq.server.wiring.cluster.HttpModeSwitch.Metadata.LAGGING;
 import static io.ternmq.server.wiring.cluster.HttpModeSwitch.Metadata.LEADERLESS;
-import static io.ternmq.server.wiring.cluster.HttpModeSwitch.Metadata.LEADER_OUTDATED;
 import static io.ternmq.server.wiring.cluster.HttpModeSwitch.Mode.RELAYED;
 import static io.ternmq.server.wiring.cluster.HttpModeSwitch.Mode.SERVED_HERE;
 import static io.ternmq.server.wiring.cluster.HttpModeSwitch.Mode.UNAVAILABLE;
@@ -50,15 +49,8 @@ class HttpModeSwitchTest {
     }
 
     @Test
-    void requestsGoToALeaderOfAnEarlierVersionAtOnce() {
-        assertThat(modeAt(1, CURRENT)).isEqualTo(SERVED_HERE);
-        assertThat(modeAt(1, LEADER_OUTDATED)).isEqualTo(RELAYED);
-        assertThat(disconnects).isOne();
-    }
-
-    @Test
     void theOtherShardsAreServedWhileTheMetadataShardHasNoLeader() {
-        assertThat(modeAt(10, LEADER_OUTDATED)).isEqualTo(RELAYED);
+        assertThat(modeAt(10, LAGGING)).isEqualTo(RELAYED);
         assertThat(modeAt(12, LEADERLESS)).as("during an election").isEqualTo(RELAYED);
         assertThat(modeAt(13, LEADERLESS)).isEqualTo(SERVED_HERE);
     }
