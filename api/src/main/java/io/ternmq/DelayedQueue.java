@@ -21,12 +21,10 @@ public interface DelayedQueue {
 
     /**
      * Lists the messages that are due next. A server or embedded queue first scans 50,000 delayed messages, counted
-     * over all topics. If those do not fill the list, this method reads {@link #all}, which takes longer. A server
-     * before version 0.5 may give only what its scan has found.
+     * over all topics. If those do not fill the list, this method reads {@link #all}, which takes longer.
      *
      * @param countMax 1 to 1,000
      * @return the entries in the order of delivery; if it has {@code countMax}, there may be more
-     * @throws UnsupportedException if the scan of such an older server has found none
      */
     List<Entry> next(int countMax);
 

@@ -28,7 +28,7 @@ public enum AlertMetric {
      * threshold.
      */
     BACKUP_AGE(93_600),
-    /** The age of a Kafka producer's open transaction, in seconds. Version 0.1 cannot decode this constant. */
+    /** The age of a Kafka producer's open transaction, in seconds.  */
     TRANSACTION_AGE(900),
     /**
      * The severity of each problem that none of the other default rules watches: 1 for a notice, 2 for a warning and 3

@@ -94,7 +94,7 @@ public interface ClusterAdmin {
      * @param has the shards that it replicates; null if there is only one
      * @param leads the shards that it leads; null if there is only one
      * @param zone its setting {@code node.zone}; null if it has none, or is unreachable
-     * @param version its version of TernMQ; null if it is unreachable, or runs 0.3 or older
+     * @param version its version of TernMQ; null if it is unreachable
      * @param diskBytes the size of its data directory's disk; null like the version
      * @param diskFreeBytes the free space on that disk; null if it is unknown
      */
@@ -111,7 +111,7 @@ public interface ClusterAdmin {
             @Nullable Long diskBytes,
             @Nullable Long diskFreeBytes) {
 
-        /** The form of version 0.3. */
+        /** A node of which neither the version nor the disk is known. */
         public NodeStatus(
                 String address,
                 String role,

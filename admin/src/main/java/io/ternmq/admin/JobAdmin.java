@@ -32,7 +32,7 @@ public interface JobAdmin {
      * @param name its description
      * @param total the number of steps at the start
      * @param failures the reasons of the first failures
-     * @param group the group that it works on; null from a server before version 0.4
+     * @param group the group that it works on
      */
     record Job(
             long id,

@@ -24,7 +24,7 @@ public interface MonitorAdmin {
     /** Samples only these groups, whose problems those of other groups may have pushed out of {@link #problems}. */
     List<HealthProblem> problemsOf(@Name(Name.Of.GROUP) List<String> groups);
 
-    /** Returns the first {@link #problems} in the form that clients before version 0.4 know. */
+    /** Returns the first {@link #problems} in the form of the route {@code /attention}. */
     List<Attention> attention();
 
     Stats stats();
@@ -60,7 +60,7 @@ public interface MonitorAdmin {
 
     /**
      * @param reasons the problems that keep the status from being UP, each as one line with its remedy
-     * @param problems all problems, most severe first; empty from a server before version 0.4
+     * @param problems all problems, most severe first
      */
     record Health(Status status, @Name List<String> reasons, List<HealthProblem> problems) {}
 

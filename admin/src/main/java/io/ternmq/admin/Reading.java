@@ -24,7 +24,7 @@ public record Reading(
      * @param waitingMs the age of the oldest message
      * @param topic the topic of that message
      * @param retentionPercent the percentage of the retention limit used up by the message that will expire first
-     * @param expiringTopic the topic of that message; null if the shard runs an older version
+     * @param expiringTopic the topic of that message; null if there is none
      * @param members the number of connected consumers
      */
     public record GroupLag(

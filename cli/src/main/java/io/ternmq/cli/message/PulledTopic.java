@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a topic with a consumer's requests. Unlike {@link TopicBrowser}, it also works on servers without the admin
- * interface: Apache RocketMQ and the early builds of 0.1.
+ * interface, such as Apache RocketMQ.
  */
 final class PulledTopic implements TopicListing {
     private static final int PAGE_COUNT_MAX = 256;

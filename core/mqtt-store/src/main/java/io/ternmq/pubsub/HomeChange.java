@@ -28,7 +28,7 @@ sealed interface HomeChange {
             long deletedAt)
             implements HomeChange {}
 
-    /** Stores only the retained copy of a message that is in its topic already. Needs feature level 5. */
+    /** Stores only the retained copy of a message that is in its topic already.  */
     record RetainMessage(AppendMessage message) implements HomeChange {}
 
     /**
@@ -56,7 +56,7 @@ sealed interface HomeChange {
      *     opened again with a new epoch
      * @param position the position of the stored message; -1 if there is none
      * @param retained the message's retained copy, if it has one
-     * @param storedBytes the size of its record; 0 from a node of version 0.4
+     * @param storedBytes the size of its record
      */
     record HomeResult(
             boolean isFenced, long position, @Nullable RetainedRef retained, long storedBytes) {

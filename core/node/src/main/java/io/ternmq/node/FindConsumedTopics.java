@@ -52,7 +52,7 @@ public record FindConsumedTopics(List<String> groups) implements ShardRequest<Ma
         try {
             CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new)).get(WAIT_MS_MAX, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException failure) {
-            // The health check reports an unreachable shard, and an earlier version does not know this request.
+            // The health check reports an unreachable shard.
             LOG.debug("A shard did not report the topics of its groups: {}", failure.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

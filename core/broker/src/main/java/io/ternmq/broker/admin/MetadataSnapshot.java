@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The metadata shard's topics and groups, or some of them, at one version.
  *
- * @param featureLevel the number of the level that a shard has to reach first; 0 if an older node has sent the snapshot
+ * @param featureLevel the number of the level that a shard has to reach first
  * @param deletions those that a shard has to apply first, in order
- * @param epochs the epoch of each topic that has {@link Fences}; null if an older node has sent the snapshot
- * @param partitionings by topic; empty until the upgrade from version 0.1 is finalized
+ * @param epochs the epoch of each topic that has {@link Fences}
+ * @param partitionings by topic
  */
 public record MetadataSnapshot(
         long version,
@@ -30,7 +30,7 @@ public record MetadataSnapshot(
         List<Deletion> deletions,
         List<TopicConfig> topics,
         List<GroupConfig> groups,
-        @Nullable Map<String, Integer> epochs,
+        Map<String, Integer> epochs,
         Map<String, Partitioning.EncodedPartitioning> partitionings) {
     /** Returns null if the snapshot does not tell. */
     @Nullable
@@ -39,11 +39,10 @@ public record MetadataSnapshot(
         return encoded == null ? null : encoded.decode();
     }
 
-    /** Returns null if the snapshot does not tell. */
-    @Nullable
-    Integer epoch(TopicConfig topic) {
-        return epochs == null ? null : epochs.getOrDefault(topic.name(), 0);
+    int epoch(TopicConfig topic) {
+        return epochs.getOrDefault(topic.name(), 0);
     }
+
     /** Takes a snapshot for the target shard. The source may be any replica of the metadata shard, however stale. */
     static MetadataSnapshot of(Catalog source, Catalog target) {
         return source.read(() -> new MetadataSnapshot(

@@ -49,7 +49,7 @@ public record ReplicaPlacement(List<List<NodeAddress>> members) {
 
     /**
      * Assigns the shards of a new cluster so that each shard's replicas are spread over the zones as evenly as
-     * possible. Ignores zones unless every node has one, because a node of an older version ignores them too.
+     * possible. Ignores zones unless every node has one.
      */
     public static ReplicaPlacement spread(Collection<NodeAddress> nodes, int shards, int replicas, NodeZones zones) {
         if (!nodes.stream().allMatch(zones::hasZone)) {

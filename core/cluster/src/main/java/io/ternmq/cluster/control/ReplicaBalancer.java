@@ -32,8 +32,7 @@ import org.slf4j.LoggerFactory;
  * metadata shard, one {@link ReplicaMove} at a time.
  *
  * <p>While a shard survives the loss of any zone, a new replica in a zone is staged: it copies the log and waits, and
- * this class adds it by a compare-and-set of the Raft configuration. Any other new replica adds itself, which is all
- * that a node of an earlier version can do. Such a node has no zone.
+ * this class adds it by a compare-and-set of the Raft configuration. Any other new replica adds itself.
  */
 public final class ReplicaBalancer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaBalancer.class);

@@ -29,7 +29,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A serialized snapshot of a shard's catalog, for nodes without a replica. Layout: deleted topics, deleted groups,
- * topics, groups, settings. Each list is a count followed by its items in log encoding. From feature level 3 on, a
+ * topics, groups, settings. Each list is a count followed by its items in log encoding. A
  * marker and the level come first.
  */
 public final class CatalogImage {

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 public enum PeerRequest {
     /**
      * Returns the {@link NodeStatus}. A position above 0 is the size of the largest log that the requester has room for,
-     * and asks for freeing space. Version 0.3 ignores it.
+     * and asks for freeing space.
      */
     STATUS(1),
     /**

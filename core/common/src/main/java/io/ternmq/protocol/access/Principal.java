@@ -233,7 +233,7 @@ public final class Principal {
 
     /**
      * Returns a text such as {@code oidc:ada/oidc/shop/staff}. It holds the groups, so that any node can look up their
-     * rights without the token. A node of an older version finds no user with this identity.
+     * rights without the token.
      *
      * @param groups without control characters
      */

@@ -60,11 +60,7 @@ public final class Quotas {
             long bytesOut,
             int connections,
             Map<String, Long> storedByTopic,
-            Map<String, Long> waitingByTopic) {
-        public UsageReport {
-            waitingByTopic = Objects.requireNonNullElse(waitingByTopic, Map.of()); // from a node of version 0.4
-        }
-    }
+            Map<String, Long> waitingByTopic) {}
 
     /**
      * What a user has done on the other nodes since this node's last report.

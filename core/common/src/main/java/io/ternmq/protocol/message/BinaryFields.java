@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record BinaryFields(byte @Nullable [] key, boolean isBodyNull, List<Header> headers) {
 
-    /** Larger headers are not compressed, which bounds what a small record expands to. Version 0.1 inflates no more. */
+    /** Larger headers are not compressed, which bounds what a small record expands to.  */
     private static final int DEFLATED_HEADERS_BYTES_MAX = 256 << 10;
 
     public static final int HEADERS_MAX = 32_768;

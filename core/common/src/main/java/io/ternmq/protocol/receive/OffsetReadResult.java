@@ -1,7 +1,6 @@
 package io.ternmq.protocol.receive;
 
 import io.ternmq.protocol.partition.EpochHistory;
-import java.util.Objects;
 
 /**
  * The result of a read by offset.
@@ -27,10 +26,6 @@ public record OffsetReadResult(
 
     /** The field of a pull response that carries {@link #queueNo}, for TernMQ's client. */
     public static final String QUEUE_NO_FIELD = "queueNo";
-
-    public OffsetReadResult {
-        epochs = Objects.requireNonNullElse(epochs, EpochHistory.NONE); // absent from an older node's response
-    }
 
     public OffsetReadResult(Kind kind, long nextOffset, long minOffset, long maxOffset) {
         this(kind, nextOffset, minOffset, maxOffset, UNKNOWN_QUEUE, EpochHistory.NONE, 0);

@@ -1,7 +1,6 @@
 package io.ternmq.protocol.receive;
 
 import io.ternmq.protocol.request.RejectedException;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A consumer's disposition of a leased message. */
@@ -36,9 +35,6 @@ public sealed interface Settlement {
      * @param failure the reason to record if the message is dead-lettered; may be empty
      */
     record Retried(long delayMs, int retryMax, int attempt, String failure) implements Settlement {
-        public Retried {
-            failure = Objects.requireNonNullElse(failure, ""); // absent in the requests of older nodes
-        }
 
         public Retried(long delayMs, int retryMax) {
             this(delayMs, retryMax, 0, "");

@@ -92,7 +92,7 @@ public final class ListenerDirectory {
             int id, String host, int port, @Nullable String zone) {}
 
     /**
-     * @param ledShards read only by nodes of version 0.3 and earlier
+     * @param ledShards unused, but nodes of version 0.5 expect it in the request
      * @param ageMs the time since the node made the announcement
      */
     record Announcement(Listener listener, List<Integer> ledShards, long ageMs, List<ShardReplicas> replicas) {}

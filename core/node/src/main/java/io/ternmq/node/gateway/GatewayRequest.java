@@ -4,7 +4,6 @@ import io.ternmq.broker.request.Client;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.request.Callback;
-import java.util.function.Consumer;
 
 /** The requests that carry a tunnel. Their names and components are the wire format. */
 @SuppressWarnings("ArrayRecordComponent") // requests are never compared
@@ -29,16 +28,6 @@ sealed interface GatewayRequest {
         @Override
         public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {
             Tunnels.of(shard).write(id, LeaderEnd.NEXT_POSITION, bytes, false, Tunnels.reply(client, callback));
-        }
-    }
-
-    /** What earlier versions send instead of {@link TunnelRequest.ReadTunnel}. The result is empty if the tunnel has ended. */
-    record ReceiveAtGateway(long id) implements GatewayRequest, ShardRequest<byte[]> {
-
-        @Override
-        public void execute(LocalShard shard, Client client, Callback<byte[]> callback) {
-            Consumer<byte[]> done = Tunnels.reply(client, callback);
-            Tunnels.of(shard).read(id, TunnelEnd.CHUNK_BYTES_MAX, chunk -> done.accept(chunk.bytes()));
         }
     }
 

@@ -7,7 +7,6 @@ import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.request.Callback;
-import java.util.Objects;
 
 /**
  * Finds an offset of one partition.
@@ -41,11 +40,7 @@ public record FindOffset(String topic, int queueId, Target target, long timestam
      * @param timestampMs that message's; {@link Messaging#NONE} unless the target is a timestamp
      * @param epochs the partition's
      */
-    public record Found(long offset, long timestampMs, EpochHistory epochs) {
-        public Found {
-            epochs = Objects.requireNonNullElse(epochs, EpochHistory.NONE); // absent from an older node's response
-        }
-    }
+    public record Found(long offset, long timestampMs, EpochHistory epochs) {}
 
     @Override
     public void execute(LocalShard shard, Client client, Callback<Found> callback) {

@@ -6,7 +6,6 @@ import io.ternmq.protocol.message.UniqueKeys;
 import io.ternmq.protocol.send.SendOptions;
 import io.ternmq.protocol.send.SendTarget;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,10 +25,6 @@ public record Send(
         List<Outgoing> messages,
         SendOptions options) {
     public static final int ANY_QUEUE = SendTarget.ANY_QUEUE;
-
-    public Send {
-        options = Objects.requireNonNullElse(options, SendOptions.NONE); // from a node of version 0.4
-    }
 
     public Send(Profile profile, String topic, @Nullable String broker, int queueId, List<Outgoing> messages) {
         this(profile, topic, broker, queueId, messages, SendOptions.NONE);

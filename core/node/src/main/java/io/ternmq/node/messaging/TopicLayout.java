@@ -3,30 +3,21 @@ package io.ternmq.node.messaging;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.ShardRequest;
-import io.ternmq.protocol.legacy.PartitionFormula;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Topic;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link KeyRouting} as one node sends it to another.
  *
- * @param partitions for nodes of version 0.1; null if there is no formula
- * @param list the {@linkplain PartitionMap#encode encoded} map. Without either, the topic is in all shards.
+ * @param list the {@linkplain PartitionMap#encode encoded} map; empty if the topic is in all shards.
  */
 record TopicLayout(
-        int writeQueues,
-        boolean isUnified,
-        boolean isCompacted,
-        boolean spreadsCompactedKeys,
-        @Nullable PartitionFormula partitions,
-        List<Integer> list) {
+        int writeQueues, boolean isUnified, boolean isCompacted, boolean spreadsCompactedKeys, List<Integer> list) {
     /** @param catalog the metadata shard's */
     static TopicLayout of(Catalog catalog, Topic topic) {
         PartitionMap map = catalog.storedPartitionMap(topic);
@@ -35,14 +26,12 @@ record TopicLayout(
                 topic.partitioning().isUnified(),
                 topic.isCompacted(),
                 topic.partitioning().spreadsCompactedKeys(),
-                map == null ? null : PartitionFormula.of(map),
                 map == null ? List.of() : IntStream.of(map.encode()).boxed().toList());
     }
 
     KeyRouting toRouting(int shardCount) {
         PartitionMap map = list.isEmpty()
-                ? Objects.requireNonNullElse(partitions, PartitionFormula.over(shardCount))
-                        .toMap(writeQueues)
+                ? PartitionMap.uniform(shardCount, writeQueues)
                 : PartitionMap.decode(list.stream().mapToInt(Integer::intValue).toArray());
         return new KeyRouting(writeQueues, isUnified, isCompacted, spreadsCompactedKeys, map);
     }

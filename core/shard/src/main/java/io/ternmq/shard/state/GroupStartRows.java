@@ -18,7 +18,7 @@ public final class GroupStartRows {
 
     /**
      * Returns the key of the row that has the hash code of the topic in which the group has started. Offsets cannot tell,
-     * because a group has none while its topic does not exist. Version 0.1 ignores this row.
+     * because a group has none while its topic does not exist.
      */
     public static StateKey<Long> started(String group) {
         return position(0, group);

@@ -36,7 +36,7 @@ record DestinationLookup(Brokers brokers, Connections connections, long timeoutM
         });
     }
 
-    /** Only the first shard knows the cluster's id, and only from release 0.4 on. */
+    /** Only the first shard knows the cluster's id. */
     private static String read(RemotingFrame response) {
         if (response.code() == ResponseCode.SUCCESS) {
             JsonObject table = JsonObject.read(response.body()).object("table");

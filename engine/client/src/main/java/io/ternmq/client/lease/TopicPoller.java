@@ -230,7 +230,7 @@ final class TopicPoller {
                 .field("order", context.member().ordering() == Ordering.ALL)
                 .field(DeliveryMode.KEYS_FIELD, context.member().ordering() == Ordering.KEYS);
         if (request.perKeyMax() > 0) {
-            call.field("perKeyMax", request.perKeyMax()); // an extension too; older releases send one key
+            call.field("perKeyMax", request.perKeyMax()); // an extension too
         }
         if (acceptsRanking) {
             call.field(RankedQueue.REQUEST_FIELD, true);

@@ -10,7 +10,7 @@ import java.util.Map;
  * A broker's list of a group's members.
  *
  * @param clients sorted
- * @param subscriptions the filters by client and topic; empty for RocketMQ and earlier versions
+ * @param subscriptions the filters by client and topic; empty for RocketMQ
  */
 record MemberList(List<String> clients, Map<String, Map<String, Filter>> subscriptions) {
 

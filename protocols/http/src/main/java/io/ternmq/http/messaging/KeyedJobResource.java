@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.BiFunction;
 
-/** REST resource for keyed jobs. They have routes of their own, so that an older server cannot ignore the key. */
+/** REST resource for keyed jobs.  */
 final class KeyedJobResource {
     private static final String PATH = HttpCall.BASE + "/topics/{topic}/keyed-jobs";
 

@@ -67,7 +67,7 @@ record ArrivedBatch(
     }
 
     void fail(RejectedException failure) {
-        // UNKNOWN_PRODUCER_ID is fatal for several clients. Only a leader of an earlier version rejects the retry too.
+        // UNKNOWN_PRODUCER_ID is fatal for several clients.  The retry is then accepted.
         boolean needsRetry = failure.errorCode() == ErrorCode.UNKNOWN_PRODUCER && !isRetry;
         fail(
                 needsRetry ? KafkaError.NOT_LEADER_OR_FOLLOWER : KafkaError.ofPartition(failure.errorCode()),

@@ -46,7 +46,7 @@ final class ShardMonitor implements MonitorAdmin {
         this.services = admin.services();
     }
 
-    /** Covers this shard and its leader's node. Only nodes before version 0.4 and callers who name a shard ask. */
+    /** Covers this shard and its leader's node. Only callers that name a shard ask. */
     @Override
     public Health health() {
         return HealthRules.health(
