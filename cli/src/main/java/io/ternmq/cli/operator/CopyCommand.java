@@ -197,8 +197,8 @@ final class CopyCommand extends LeafCommand {
                     "--follow-until: '" + followUntil + "' exists (expected: a file that does not yet)");
         }
         try {
-            CopyEndpoint reading = open(
-                    from, source, () -> DatabaseTools.openWhole(from, Map.of("prefix", fromPrefix, "schema", "check")));
+            CopyEndpoint reading =
+                    open(from, source, () -> DatabaseTools.open(from, Map.of("prefix", fromPrefix, "schema", "check")));
             boolean isServer = !from.startsWith(FILE) && !source.isDatabase();
             CopySource catalog = QueueCopy.source(reading, isServer ? closeLater(source.open(context)) : null);
             CopyEndpoint writing = open(to, target, () -> DatabaseTools.open(to, Map.of("prefix", toPrefix)));

@@ -11,12 +11,9 @@ import io.ternmq.jdbc.sql.PostgresDialect;
 import io.ternmq.jdbc.sql.PostgresDriver;
 import io.ternmq.jdbc.sql.QueueSchema;
 import io.ternmq.jdbc.sql.ReadRouting;
-import io.ternmq.jdbc.state.ProcessIds;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
@@ -25,12 +22,11 @@ import java.util.concurrent.FutureTask;
  *
  * @param source opens connections that are configured for the engine
  * @param isPooled whether the connections come from a pool, in which case idle connections are returned to it
- * @param dialect the SQL dialect for the database product and the schema version
+ * @param dialect the SQL dialect for the database product
  * @param schema where the tables are
  * @param url the URL that the driver reports
  * @param timeMs the time on the database's clock at startup
  * @param setup what the startup checks have found
- * @param hidden the reason why some stored data is not visible, if any; see {@link Schema#hidden}
  */
 record Database(
         BorrowedConnection.Source source,
@@ -39,11 +35,7 @@ record Database(
         QueueSchema schema,
         String url,
         long timeMs,
-        DatabaseSetup setup,
-        Optional<String> hidden,
-        List<String> olderProcesses) {
-
-    private static final int NEWEST = Integer.MAX_VALUE;
+        DatabaseSetup setup) {
 
     /** Checks the setup, and creates or upgrades the schema if the settings allow it. */
     static Database open(DatabaseAddress address, JdbcSettings settings) throws SQLException {
@@ -51,7 +43,7 @@ record Database(
             return prepare(address, settings);
         }
         // A lazy DataSource may need locks that this thread holds, such as those of a starting Spring context.
-        address.connect(false).close();
+        address.connect().close();
         // Open on another thread, as the engine runs. On this one, the DataSource might return the connection of the
         // application's transaction, or route to the current tenant.
         FutureTask<Database> opening = new FutureTask<>(() -> prepare(address, settings));
@@ -74,34 +66,29 @@ record Database(
         Dialect dialect;
         boolean isPooled;
         boolean isUnnamed;
-        boolean needsMultiQueries;
-        Optional<String> hidden;
+
         QueueSchema home;
         ReadRouting routing = new ReadRouting();
         DatabaseSetup setup = new DatabaseSetup(routing);
         try (BorrowedConnection borrowed =
-                BorrowedConnection.of(address.connect(false)).withUnnamedStatements()) {
+                BorrowedConnection.of(address.connect()).withUnnamedStatements()) {
             Connection connection = borrowed.connection();
             isPooled = address.checkPool(connection);
             String product = connection.getMetaData().getDatabaseProductName();
-            Dialect newest = dialect(product, settings.prefix(), NEWEST, routing);
-            setup.inspect(connection, newest);
-            newest.checkServer(connection);
+            dialect = dialect(product, settings.prefix(), routing);
+            setup.inspect(connection, dialect);
+            dialect.checkServer(connection);
             boolean isBehindPooler = PostgresDriver.isBehindPooler(connection);
             if (isBehindPooler) {
-                requireReadCommitted(connection, newest);
+                requireReadCommitted(connection, dialect);
             }
             isUnnamed = isBehindPooler && !connection.getMetaData().getURL().contains("prepareThreshold=");
-            borrowed.with(newest);
-            Schema schema = new Schema(newest, settings.prefix());
-            int version = prepareSchema(schema, connection, settings, setup);
-            hidden = schema.hidden();
-            dialect = dialect(product, settings.prefix(), version, routing);
-            needsMultiQueries = dialect.isMySql() && version == 1;
+            borrowed.with(dialect);
+            prepareSchema(new Schema(dialect, settings.prefix()), connection, settings, setup);
             home = QueueSchema.of(connection, dialect);
         }
         BorrowedConnection.Source source = () -> {
-            BorrowedConnection borrowed = BorrowedConnection.of(address.connect(needsMultiQueries));
+            BorrowedConnection borrowed = BorrowedConnection.of(address.connect());
             BorrowedConnection configured = (isUnnamed ? borrowed.withUnnamedStatements() : borrowed).with(dialect);
             return address instanceof DatabaseAddress.OfUrl ? configured : configured.in(home);
         };
@@ -109,22 +96,15 @@ record Database(
             setup.inspectSettings(borrowed.connection(), dialect);
             long timeMs = dialect.number(borrowed.connection(), "SELECT $now").orElseThrow();
             return new Database(
-                    source,
-                    isPooled,
-                    dialect,
-                    home,
-                    DatabaseIdentity.url(borrowed.connection()),
-                    timeMs,
-                    setup,
-                    hidden,
-                    ProcessIds.beforeRelease4(borrowed.connection(), dialect));
+                    source, isPooled, dialect, home, DatabaseIdentity.url(borrowed.connection()), timeMs, setup);
         }
     }
 
     /** On an unsupported database, that is the cause of a failure, rather than the statement that happened to fail. */
-    private static int prepareSchema(Schema schema, Connection connection, JdbcSettings settings, DatabaseSetup setup) {
+    private static void prepareSchema(
+            Schema schema, Connection connection, JdbcSettings settings, DatabaseSetup setup) {
         try {
-            return schema.prepare(connection, settings.createsSchema());
+            schema.prepare(connection, settings.createsSchema());
         } catch (UnavailableException e) {
             throw setup.unsupported().isPresent()
                     ? new UnsupportedException(setup.unsupported().get(), e)
@@ -132,16 +112,10 @@ record Database(
         }
     }
 
-    void requireNothingHidden() {
-        if (hidden.isPresent()) {
-            throw new UnavailableException(hidden.get());
-        }
-    }
-
-    private static Dialect dialect(String product, String prefix, int version, ReadRouting routing) {
+    private static Dialect dialect(String product, String prefix, ReadRouting routing) {
         return switch (product.toLowerCase(Locale.ROOT)) {
-            case "postgresql" -> new PostgresDialect(prefix, version, routing);
-            case "mariadb", "mysql" -> MySqlDialect.of(prefix, version, routing);
+            case "postgresql" -> new PostgresDialect(prefix, routing);
+            case "mariadb", "mysql" -> MySqlDialect.of(prefix, routing);
             default ->
                 throw new IllegalArgumentException(
                         "database: " + product + " (expected: PostgreSQL, MariaDB or MySQL)");

@@ -24,8 +24,7 @@ import javax.sql.DataSource;
 /** Where connections come from: a JDBC URL, or the application's {@link DataSource}. Thread-safe. */
 sealed interface DatabaseAddress {
 
-    /** @param multiQueries whether to enable {@code allowMultiQueries} in MySQL's drivers; ignored for a DataSource */
-    Connection connect(boolean multiQueries) throws SQLException;
+    Connection connect() throws SQLException;
 
     /**
      * Returns whether connections are pooled.
@@ -86,7 +85,7 @@ sealed interface DatabaseAddress {
         }
 
         @Override
-        public Connection connect(boolean multiQueries) throws SQLException {
+        public Connection connect() throws SQLException {
             Properties properties = new Properties();
             options.credentials().ifPresent(credentials -> {
                 properties.setProperty("user", credentials.accessKey());
@@ -96,8 +95,6 @@ sealed interface DatabaseAddress {
                 // With this setting, bodies are transferred in binary from a statement's first execution. The URL may
                 // override the setting.
                 properties.setProperty("prepareThreshold", "1");
-            } else if (multiQueries) {
-                properties.setProperty("allowMultiQueries", "true");
             }
             if (url.startsWith("jdbc:mysql:")) {
                 MYSQL_FAILOVER.forEach((name, value) -> {
@@ -161,7 +158,7 @@ sealed interface DatabaseAddress {
         }
 
         @Override
-        public Connection connect(boolean multiQueries) throws SQLException {
+        public Connection connect() throws SQLException {
             return source.getConnection();
         }
 

@@ -37,19 +37,6 @@ public final class DatabaseTools implements AutoCloseable {
                 database -> {}));
     }
 
-    /**
-     * Like {@link #open}, but fails unless the database user can read everything that the queue stores.
-     *
-     * @throws io.ternmq.UnavailableException if this login could not see schedules and attributes
-     */
-    public static DatabaseTools openWhole(String url, Map<String, String> settings) {
-        return new DatabaseTools(JdbcProvider.engine(
-                Address.parse(url),
-                OpenOptions.NONE,
-                JdbcSettings.of(settings).as(JdbcSettings.Role.TOOL),
-                Database::requireNothingHidden));
-    }
-
     /** Like {@link #open}, for the tables of an outbox. It leaves their due messages to the outbox's relay. */
     public static DatabaseTools openOutbox(String url, Map<String, String> settings) {
         JdbcSettings parsed =

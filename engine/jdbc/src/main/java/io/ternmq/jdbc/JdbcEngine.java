@@ -57,7 +57,7 @@ import io.ternmq.jdbc.sql.PooledConnections;
 import io.ternmq.jdbc.sql.SentId;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.SqlFailures;
-import io.ternmq.jdbc.state.OlderProcesses;
+import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.jdbc.state.SharedState;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
@@ -187,8 +187,6 @@ public final class JdbcEngine implements Engine {
                 new DeduplicatedSends(appending, recalling, qualified, topics, waiting, tail::wake);
         this.prepared = new PreparedMessages(waiting, mover, databaseClock, dialect, topics, deduplicated);
         var jobs = new JobSends(recalling, new JobRows(qualified, waiting), mover, databaseClock, this::schedule);
-        var olderProcesses = new OlderProcesses(checkpointing, dialect, database.olderProcesses());
-        every(settings.heartbeat(), olderProcesses::refresh);
         var retention = new RetentionRows(dialect, settings.retention());
         this.retentionStatus = new RetentionStatus(retention);
         startRetention(retention, process, settings);
@@ -200,7 +198,6 @@ public final class JdbcEngine implements Engine {
                 jobs,
                 mover,
                 transactions,
-                olderProcesses,
                 retentionStatus,
                 databaseClock,
                 clock);
@@ -233,7 +230,7 @@ public final class JdbcEngine implements Engine {
                 topics,
                 failures,
                 database.setup(),
-                List.of(consumers::problems, retentionStatus::problems),
+                List.of(consumers::problems, retentionStatus::problems, open -> ProcessIds.problems(open, dialect)),
                 problems);
         problems.watch(database.setup()::problems);
         every(INSPECTION_EVERY, () -> {

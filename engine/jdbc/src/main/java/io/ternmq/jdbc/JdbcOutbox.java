@@ -151,7 +151,7 @@ final class JdbcOutbox implements TransactionOutbox {
         if (hasIssued(handle)) {
             String text = handle.substring(HANDLE_PREFIX.length());
             JdbcRecallHandle parsed = JdbcRecallHandle.parse(text);
-            // A closing relay hands its rows back, although the server may have their messages.
+            // A closing relay of 0.5 removes its marks, although the server may have their messages.
             if (parsed.dueMs() <= engine.clock().millis() && store.wasTaken(parsed)) {
                 return RecallResult.DELIVERED;
             }
@@ -192,7 +192,7 @@ final class JdbcOutbox implements TransactionOutbox {
         try {
             List<String> topics = store.relayable();
             Lag lag = tables.lag(topics);
-            Optional<String> obstacle = relay.obstacle().or(() -> tables.upgradeObstacle(topics));
+            Optional<String> obstacle = relay.obstacle();
             if (lag.messages() > 0 && (obstacle.isPresent() || lag.age().compareTo(BACKLOG_AGE_MAX) > 0)) {
                 found.add(ProblemKind.OUTBOX_BACKLOG.at(
                         store.topic(),
@@ -200,6 +200,7 @@ final class JdbcOutbox implements TransactionOutbox {
                                 + lag.age().toSeconds() + " s"
                                 + obstacle.map(cause -> ": " + cause).orElse("")));
             }
+            found.addAll(tables.unsupportedProcesses());
             topics.forEach(topic -> rejected(topic).ifPresent(found::add));
             for (SenderState other : store.unrelayed()) {
                 stranded(other).ifPresent(found::add);

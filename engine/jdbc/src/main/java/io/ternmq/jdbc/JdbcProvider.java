@@ -123,7 +123,7 @@ public final class JdbcProvider implements EngineProvider {
             check.accept(database);
             return new JdbcEngine(
                     database,
-                    ProcessIds.create(options.instance(), database.dialect()),
+                    ProcessIds.create(options.instance()),
                     settings,
                     options,
                     InstantSource.system(),

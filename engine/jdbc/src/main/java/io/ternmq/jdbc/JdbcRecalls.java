@@ -188,7 +188,6 @@ record JdbcRecalls(
         long sinceMs = delayed.deliveredSinceMs(connection, handle);
         List<JdbcPartition> parts = topic.map(JdbcTopic::parts).orElseGet(List::of);
         boolean mayHaveMoved = topic.isPresent()
-                && dialect.version() >= 3
                 && new FenceRows(dialect).get(connection, topic.get().id()).epoch() > 0;
         for (JdbcPartition part : parts) {
             boolean isCandidate =

@@ -203,10 +203,8 @@ final class JdbcRetention {
         if (dialect.appendsCheckpoints()) {
             dialect.update(connection, "DELETE FROM tern_beat WHERE until < $now - ?", DEAD_PROCESS_MS);
         }
-        if (dialect.version() >= 3) {
-            dialect.deleteUnlocked(connection, "tern_sent", Dialect.SENT_KEY, "until < (SELECT $now)");
-            new LateStartRows(dialect).deleteUnused(connection);
-        }
+        dialect.deleteUnlocked(connection, "tern_sent", Dialect.SENT_KEY, "until < (SELECT $now)");
+        new LateStartRows(dialect).deleteUnused(connection);
         dialect.deleteUnlocked(
                 connection,
                 "tern_once",

@@ -20,7 +20,6 @@ import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.SentId;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.SqlFailures;
-import io.ternmq.jdbc.state.OlderProcesses;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
@@ -53,7 +52,6 @@ record JdbcSends(
         JobSends jobs,
         DueMover mover,
         TransactionBinding transactions,
-        OlderProcesses olderProcesses,
         RetentionStatus retention,
         DatabaseClock databaseClock,
         InstantSource clock) {
@@ -75,9 +73,6 @@ record JdbcSends(
     }
 
     NewMessage row(OutgoingMessage message, Map<String, String> systemProperties) {
-        if (message.expires()) {
-            olderProcesses.requireNone("a message with an expiry time");
-        }
         return MessageRows.of(message, clock.millis(), systemProperties);
     }
 
@@ -134,7 +129,7 @@ record JdbcSends(
     private CompletableFuture<SendReceipt> sendLater(
             JdbcTopic topic, JdbcPartition part, OutgoingMessage message, NewMessage row, long dueMs, RouteMark route) {
         String id = message.id();
-        SendOptions options = waiting.remembersRequests() ? message.options() : SendOptions.NONE;
+        SendOptions options = message.options();
         SentId request = topic.requestId(options, options.call(id));
         if (topic.deduplicationMs() == 0
                 && !options.isRetry()
@@ -293,8 +288,7 @@ record JdbcSends(
         String id = message.id();
         RouteMark route = route(part.partition(), message);
         if (delayMs <= 0) {
-            boolean isNegated =
-                    message.message().orderingGroup().isPresent() || (route.column() != 0 && olderProcesses.isEmpty());
+            boolean isNegated = message.message().orderingGroup().isPresent() || route.column() != 0;
             String mark = resource instanceof MarkedJoin marked ? marked.mark() : "";
             waiting.join(connection, part.id(), row, isNegated ? route.negated() : route, mark);
             return new SendReceipt(id, part.partition(), -1, Optional.empty());

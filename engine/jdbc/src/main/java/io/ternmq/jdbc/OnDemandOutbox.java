@@ -103,7 +103,7 @@ final class OnDemandOutbox implements TransactionOutbox {
 
     /** Asks the catalog, because the database would log a query of a missing table as an error. */
     private boolean hasTables() throws SQLException {
-        try (Connection connection = address.connect(false)) {
+        try (Connection connection = address.connect()) {
             String product = connection.getMetaData().getDatabaseProductName();
             String select = switch (product.toLowerCase(Locale.ROOT)) {
                 case "postgresql" -> "SELECT 1 WHERE to_regclass(?) IS NOT NULL";

@@ -149,8 +149,8 @@ class DatabaseDeduplicationTest {
         assertThat(mq.send(message("plain"))).isEqualTo(mq.send(message("plain")));
         try (Connection connection = database.connect()) {
             Dialect dialect = connection.getMetaData().getURL().contains("postgresql")
-                    ? new PostgresDialect("unique_", 3)
-                    : MySqlDialect.of("unique_", 3);
+                    ? new PostgresDialect("unique_")
+                    : MySqlDialect.of("unique_");
             connection.setAutoCommit(false);
             mq.joining(connection).send(message("joined"));
             connection.setAutoCommit(true);

@@ -49,7 +49,7 @@ class DatabaseTopicRetentionTest {
     @CsvSource({"POSTGRESQL, true", "MARIADB, true", "MYSQL, false"})
     void retainedMessagesOutliveTheLogTablesAndOthersAreDeleted(DatabaseKind kind, boolean truncates) {
         String url = DatabaseServer.shared(kind).url();
-        dialect = kind.isPostgres() ? new PostgresDialect("own_", 3) : MySqlDialect.of("own_", 3);
+        dialect = kind.isPostgres() ? new PostgresDialect("own_") : MySqlDialect.of("own_");
         JdbcRetention retention = new JdbcRetention(new RetentionRows(dialect, KEPT), truncates, System::nanoTime);
         List<String> handled = new CopyOnWriteArrayList<>();
         List<String> sent = new ArrayList<>();
@@ -142,7 +142,7 @@ class DatabaseTopicRetentionTest {
     @CsvSource({"POSTGRESQL", "MARIADB", "MYSQL"})
     void theRowsOfADeletedTopicAreDeletedAndThoseOfItsSuccessorStay(DatabaseKind kind) {
         String url = DatabaseServer.shared(kind).url();
-        dialect = kind.isPostgres() ? new PostgresDialect("gone_", 3) : MySqlDialect.of("gone_", 3);
+        dialect = kind.isPostgres() ? new PostgresDialect("gone_") : MySqlDialect.of("gone_");
         try (TernMQ mq = TernMQ.at(url).set("prefix", "gone_").open();
                 Session opened = Sessions.dedicated(
                         "retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
@@ -174,7 +174,7 @@ class DatabaseTopicRetentionTest {
     @CsvSource({"POSTGRESQL", "MARIADB"})
     void aMessageOutlivesItsTopicsTimeWhileItIsRetried(DatabaseKind kind) {
         String url = DatabaseServer.shared(kind).url();
-        dialect = kind.isPostgres() ? new PostgresDialect("retried_", 3) : MySqlDialect.of("retried_", 3);
+        dialect = kind.isPostgres() ? new PostgresDialect("retried_") : MySqlDialect.of("retried_");
         try (TernMQ mq = TernMQ.at(url).set("prefix", "retried_").open();
                 Session opened = Sessions.dedicated(
                         "retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
@@ -211,7 +211,7 @@ class DatabaseTopicRetentionTest {
     @CsvSource({"POSTGRESQL", "MARIADB"})
     void anUnconsumedRetryIsKeptUntilItsGroupGivesItUp(DatabaseKind kind) {
         String url = DatabaseServer.shared(kind).url();
-        dialect = kind.isPostgres() ? new PostgresDialect("copied_", 3) : MySqlDialect.of("copied_", 3);
+        dialect = kind.isPostgres() ? new PostgresDialect("copied_") : MySqlDialect.of("copied_");
         try (TernMQ mq = TernMQ.at(url).set("prefix", "copied_").open();
                 Session opened = Sessions.dedicated(
                         "retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {

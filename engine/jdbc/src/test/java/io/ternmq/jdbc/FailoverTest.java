@@ -260,27 +260,6 @@ class FailoverTest {
     }
 
     @Test
-    void theHandBackDoesNotCommitTheHalfMessageThatHasATakenRowsNumber() throws SQLException {
-        use(DatabaseKind.POSTGRESQL, "fo_back_");
-        try (TernMQ mq = outbox(false, NO_FAULT, NO_FAULT)) {
-            commit(mq, List.of("lost"));
-        }
-        execute("CREATE TABLE $standby AS SELECT * FROM $waiting", "DELETE FROM $waiting");
-        SqlProxy.Interceptor take = before(
-                1,
-                "half = 'outbox relay' AND .* ORDER BY",
-                () -> execute("UPDATE $standby SET half = 'outbox relay'", "INSERT INTO $waiting TABLE $standby"));
-        SqlProxy.Interceptor failover =
-                before(1, "SET half = NULL", () -> execute("UPDATE $waiting SET id = 'another', half = 'shop'"));
-
-        outbox(true, (sql, execution) -> take.around(sql, () -> failover.around(sql, execution)), NO_FAULT)
-                .close();
-
-        assertThat(Queries.number(url, "SELECT count(*) FROM " + prefix + "waiting WHERE half = 'shop'"))
-                .isOne();
-    }
-
-    @Test
     void aTransactionCheckDoesNotDelayTheMessageThatHasItsNumber() throws SQLException {
         use(DatabaseKind.POSTGRESQL, "fo_check_");
         try (TernMQ mq = sender()) {
@@ -322,37 +301,6 @@ class FailoverTest {
             assertThatThrownBy(() -> mq.admin().outbox().cancel(id)).isInstanceOf(LeaseLostException.class);
             assertThat(mq.admin().outbox().rejectedCount()).isOne();
         }
-    }
-
-    /** Release 0.4 gives a rerouted row a new number, and keeps its due time and its negated mark. */
-    @ParameterizedTest
-    @CsvSource({"old+r0123456789a, second, first", "new+rs0123456789a, first, second"})
-    void dueTimesDecideOnlyBesideAnOlderProcess(String process, String earlier, String later) throws SQLException {
-        use(DatabaseKind.POSTGRESQL, "fo_" + earlier + "_");
-        try (TernMQ mq = sender()) {
-            commit(mq, List.of("first", "second"));
-        }
-        execute("UPDATE $waiting SET due = 10 - seq");
-        addProcess(process);
-
-        try (TernMQ mq = queue(NO_FAULT)) {
-            awaitStored(mq, List.of(earlier, later));
-        }
-    }
-
-    /** Release 0.3 would reroute a row with a negated mark as if it had an ordering key. */
-    @ParameterizedTest
-    @CsvSource({"old+0123456789a, 0", "old+r0123456789a, 1"})
-    void aKeysMarkIsNotNegatedBesideRelease3(String process, int negatedCount) throws SQLException {
-        use(DatabaseKind.POSTGRESQL, "fo_key" + negatedCount + "_");
-        sender().close();
-        addProcess(process);
-
-        try (TernMQ mq = sender()) {
-            commit(mq, List.of(Message.to("orders").key("42").body("paid")), "");
-        }
-        assertThat(Queries.number(url, "SELECT count(*) FROM " + prefix + "waiting WHERE asked < 0"))
-                .isEqualTo(negatedCount);
     }
 
     @ParameterizedTest
@@ -555,10 +503,6 @@ class FailoverTest {
         }
     }
 
-    private void addProcess(String id) {
-        execute("INSERT INTO $process VALUES ('" + id + "', $now() + " + HOUR_MS + ", '')");
-    }
-
     private void shiftClock(long ms) {
         execute("CREATE OR REPLACE FUNCTION $now() RETURNS bigint LANGUAGE sql AS"
                 + " 'SELECT floor(extract(epoch FROM clock_timestamp()) * 1000)::bigint + " + ms + "'");
@@ -578,7 +522,7 @@ class FailoverTest {
     }
 
     private Dialect dialect() {
-        return kind.isPostgres() ? new PostgresDialect(prefix, 3) : MySqlDialect.of(prefix, 3);
+        return kind.isPostgres() ? new PostgresDialect(prefix) : MySqlDialect.of(prefix);
     }
 
     private TopicExpiry expiry() {

@@ -13,6 +13,7 @@ import io.ternmq.jdbc.retention.RetentionRows;
 import io.ternmq.jdbc.schema.PrintSchema;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import io.ternmq.jdbc.server.Queries;
 import io.ternmq.jdbc.server.Sessions;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.MySqlDialect;
@@ -44,7 +45,7 @@ class FewRightsTest {
                 .hasMessageContaining("schema " + (isPostgres ? "postgresql" : "mysql"));
         makeTables(database, isPostgres);
 
-        Dialect dialect = isPostgres ? new PostgresDialect("tern_", 2) : MySqlDialect.of("tern_", 2);
+        Dialect dialect = isPostgres ? new PostgresDialect("tern_") : MySqlDialect.of("tern_");
         JdbcRetention jdbcRetention = new JdbcRetention(new RetentionRows(dialect, KEPT), true, System::nanoTime);
         List<String> handled = new CopyOnWriteArrayList<>();
         try (TernMQ mq = TernMQ.at(url).set("schema", "check").open();
@@ -56,6 +57,9 @@ class FewRightsTest {
             mq.send(Message.to("news").body("old"));
             mq.send(Message.to("news").body("later").delay(Duration.ofMillis(1)));
             await().atMost(Duration.ofSeconds(25)).until(() -> handled.size() == 2);
+            // Retention keeps a message until the group's checkpoint has passed it.
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> Queries.number(url, dialect.sql("SELECT sum(done) FROM $progress")) == 2);
             await().atMost(Duration.ofMinutes(1)).until(() -> {
                 session.submit("keeping", jdbcRetention::enforce).join();
                 return read(mq) == 0;

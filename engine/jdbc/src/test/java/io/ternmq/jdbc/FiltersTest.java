@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Filter;
-import io.ternmq.InvalidRequestException;
 import io.ternmq.LeaseLostException;
 import io.ternmq.Message;
 import io.ternmq.StartAt;
@@ -21,7 +20,6 @@ import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.spi.Address;
 import io.ternmq.spi.OpenOptions;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,29 +29,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The processes of one group have different filters. */
 class FiltersTest {
-
-    /** Processes of an earlier version skip what they do not want. */
-    @ParameterizedTest
-    @EnumSource(DatabaseKind.class)
-    void anotherFilterIsRejectedOnlyBesideAProcessOfAnEarlierVersion(DatabaseKind kind) throws SQLException {
-        String url = DatabaseServer.shared(kind).url();
-        try (TernMQ one = TernMQ.at(url).set("prefix", "filter_").open();
-                TernMQ two = TernMQ.at(url).set("prefix", "filter_").open()) {
-            consume(one, Filter.tags("paid", "=,refunded é"));
-            DatabaseServer.shared(kind)
-                    .execute(
-                            "INSERT INTO filter_process (id, until, members) SELECT 'earlier', until + 600000,"
-                                    + " regexp_replace(members, 'orders=ACTIVE[^,]*,', '') FROM filter_process WHERE members <> ''");
-            assertThatThrownBy(() -> consume(two, Filter.tags("paid")))
-                    .isInstanceOf(InvalidRequestException.class)
-                    .hasMessageContaining("orders")
-                    .hasMessageContaining("billing")
-                    .hasMessageContaining("=,refunded é || paid");
-            consume(two, Filter.tags("=,refunded é", "paid")).close();
-            DatabaseServer.shared(kind).execute("DELETE FROM filter_process WHERE id = 'earlier'");
-            consume(two, Filter.sql("amount > 5")).close();
-        }
-    }
 
     @ParameterizedTest
     @EnumSource(DatabaseKind.class)

@@ -38,7 +38,7 @@ class JdbcRetentionTest {
     @CsvSource({"POSTGRESQL, false", "PGBOUNCER, true", "MARIADB, true", "MYSQL, false"})
     void oldMessagesGoAndNoneIsMissedWhileTablesAreUsedInTurn(DatabaseKind kind, boolean truncates) {
         String url = DatabaseServer.shared(kind).url();
-        Dialect dialect = kind.isPostgres() ? new PostgresDialect("kept_", 2) : MySqlDialect.of("kept_", 2);
+        Dialect dialect = kind.isPostgres() ? new PostgresDialect("kept_") : MySqlDialect.of("kept_");
         JdbcRetention jdbcRetention = new JdbcRetention(new RetentionRows(dialect, KEPT), truncates, System::nanoTime);
         List<String> handled = new CopyOnWriteArrayList<>();
         List<String> sent = new ArrayList<>();

@@ -25,7 +25,7 @@ class LostAnswerTest {
     @Test
     void aMessageIsFoundThoughAFullDiskHeldItsCommitUpForMinutes() {
         DatabaseServer database = DatabaseServer.shared(DatabaseKind.POSTGRESQL);
-        Dialect dialect = new PostgresDialect("lost_", 2);
+        Dialect dialect = new PostgresDialect("lost_");
         try (TernMQ mq = TernMQ.at(database.url()).set("prefix", "lost_").open();
                 Session session = Sessions.dedicated("finding", database::connect, dialect, System::nanoTime)) {
             Message message = Message.to("orders").key("42").id("order-42");

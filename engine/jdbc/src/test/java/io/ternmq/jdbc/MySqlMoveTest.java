@@ -32,7 +32,7 @@ class MySqlMoveTest {
         try (TernMQ mq = TernMQ.at(database.url()).set("prefix", prefix).open()) {
             mq.admin().putTopic("orders", PARTITIONS);
         }
-        return MySqlDialect.of(prefix, 3);
+        return MySqlDialect.of(prefix);
     }
 
     private static Connection connect(DatabaseServer database) throws SQLException {

@@ -121,7 +121,7 @@ class MySqlSetupTest {
         database.execute(
                 "CREATE TABLE backup.archive AS SELECT REPEAT('x', 1000000) AS filler",
                 "CREATE TABLE backup.users AS SELECT 'last table' AS name");
-        Dialect dialect = MySqlDialect.of("tern_", 2);
+        Dialect dialect = MySqlDialect.of("tern_");
         boolean truncates = JdbcSettings.of(Map.of()).truncates(dialect);
         JdbcRetention jdbcRetention =
                 new JdbcRetention(new RetentionRows(dialect, Duration.ofMillis(60)), truncates, System::nanoTime);

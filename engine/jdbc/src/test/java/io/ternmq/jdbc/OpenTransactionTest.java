@@ -28,7 +28,7 @@ class OpenTransactionTest {
     @EnumSource(DatabaseKind.class)
     void sendsDeliveryAndMaintenanceContinue(DatabaseKind kind) throws SQLException {
         DatabaseServer database = DatabaseServer.shared(kind);
-        Dialect dialect = kind.isPostgres() ? new PostgresDialect("open_", 2) : MySqlDialect.of("open_", 2);
+        Dialect dialect = kind.isPostgres() ? new PostgresDialect("open_") : MySqlDialect.of("open_");
         try (TernMQ mq = TernMQ.at(database.url()).set("prefix", "open_").open();
                 Connection slow = database.connect();
                 Connection quick = database.connect();

@@ -32,7 +32,7 @@ final class RetentionRig implements AutoCloseable {
     RetentionRig(DatabaseKind kind, String prefix) {
         this.url = DatabaseServer.shared(kind).url();
         this.prefix = prefix;
-        this.dialect = kind.isPostgres() ? new PostgresDialect(prefix, 3) : MySqlDialect.of(prefix, 3);
+        this.dialect = kind.isPostgres() ? new PostgresDialect(prefix) : MySqlDialect.of(prefix);
         this.session = Sessions.dedicated("test", () -> DriverManager.getConnection(url), dialect, System::nanoTime);
         this.background = Sessions.dedicated("turn", () -> DriverManager.getConnection(url), dialect, System::nanoTime);
         this.retention = newProcess();

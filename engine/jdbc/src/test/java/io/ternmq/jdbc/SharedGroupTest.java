@@ -1,7 +1,6 @@
 package io.ternmq.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Filter;
@@ -13,7 +12,6 @@ import io.ternmq.Receiver;
 import io.ternmq.StartAt;
 import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
-import io.ternmq.UnsupportedException;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
@@ -279,59 +277,5 @@ class SharedGroupTest {
 
         first.admin().putTopic(topic, 2);
         assertThat(second.admin().health()).isEqualTo(Health.UP);
-    }
-
-    @Test
-    void rejectsAnExpiryWhileAConsumerWouldIgnoreIt() {
-        Message code = Message.to(topic).expireAfter(Duration.ofMinutes(5));
-        String leave = "DELETE FROM shared_process WHERE id = 'shop+0123456789ab'";
-        database.execute("INSERT INTO shared_process (id, until, members) VALUES ('shop+0123456789ab', "
-                + Long.MAX_VALUE + ", '')");
-        try (TernMQ sender = TernMQ.at(database.url())
-                .set("prefix", "shared_")
-                .set("beat", "1s")
-                .open()) {
-            assertThatThrownBy(() -> sender.send(code))
-                    .isInstanceOf(UnsupportedException.class)
-                    .hasMessageContainingAll("expiry", "shop+0123456789ab");
-            database.execute(leave);
-            await().atMost(Duration.ofSeconds(30))
-                    .ignoreException(UnsupportedException.class)
-                    .untilAsserted(() -> sender.send(code));
-        } finally {
-            database.execute(leave);
-        }
-    }
-
-    @Test
-    void rejectsFeaturesThatThePreviousReleaseWouldIgnore() {
-        Map<String, String> window = Map.of("deduplication.window", "1m");
-        database.execute("INSERT INTO shared_process (id, until, members) VALUES ('shop-0123456789ab', "
-                + Long.MAX_VALUE + ", '')");
-        try {
-            assertThatThrownBy(() -> first.admin().putTopic(topic, 1, window))
-                    .isInstanceOf(UnsupportedException.class)
-                    .hasMessageContainingAll("deduplication.window", "shop-0123456789ab");
-            assertThatThrownBy(() -> first.receiver(topic, topic).lane("blue").open())
-                    .isInstanceOf(UnsupportedException.class)
-                    .hasMessageContainingAll("lane 'blue'", "shop-0123456789ab");
-        } finally {
-            database.execute("DELETE FROM shared_process WHERE id = 'shop-0123456789ab'");
-        }
-        first.admin().putTopic(topic, 1, window);
-    }
-
-    @Test
-    void rejectsFairKeysWhileAProcessOfRelease3Runs() {
-        database.execute("INSERT INTO shared_process (id, until, members) VALUES ('shop+0123456789ab', "
-                + Long.MAX_VALUE + ", '')");
-        try {
-            assertThatThrownBy(() -> first.admin().configureGroup(topic, group -> group.fairBy("tenant")))
-                    .isInstanceOf(UnsupportedException.class)
-                    .hasMessageContainingAll("fair keys", "[shop+0123456789ab]");
-        } finally {
-            database.execute("DELETE FROM shared_process WHERE id = 'shop+0123456789ab'");
-        }
-        first.admin().configureGroup(topic, group -> group.fairBy("tenant"));
     }
 }

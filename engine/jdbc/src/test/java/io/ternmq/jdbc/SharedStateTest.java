@@ -37,7 +37,7 @@ class SharedStateTest {
                 Connection connection = DatabaseServer.shared(kind).connect()) {
             SharedState one = first.engine().state();
             SharedState other = second.engine().state();
-            Dialect dialect = kind.isPostgres() ? new PostgresDialect("state_", 3) : MySqlDialect.of("state_", 3);
+            Dialect dialect = kind.isPostgres() ? new PostgresDialect("state_") : MySqlDialect.of("state_");
             comparesAndSets(new EntryRows(dialect), connection, other);
             listsByBytes(one);
             losesNoUpdate(one, other);

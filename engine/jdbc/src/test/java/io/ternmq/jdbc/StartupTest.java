@@ -88,25 +88,25 @@ class StartupTest {
         try (Connection waiting = DriverManager.getConnection(url);
                 Connection creating = DriverManager.getConnection(url);
                 Statement statement = creating.createStatement()) {
-            int newest = schema("first_").prepare(waiting, true);
+            schema("first_").prepare(waiting, true);
             try (Statement earlier = waiting.createStatement()) {
                 // as on a pooled connection; loading another cache would refresh that of tables too
                 earlier.execute("SELECT 1 WHERE to_regclass('other') IS NOT NULL");
             }
             statement.execute("SELECT pg_advisory_lock(" + 0x7465726eL + ")");
-            var version = CompletableFuture.supplyAsync(() -> schema("late_").prepare(waiting, true));
+            var preparation = CompletableFuture.runAsync(() -> schema("late_").prepare(waiting, true));
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> Queries.number(url, "SELECT count(*) FROM pg_locks WHERE NOT granted") > 0);
 
             statement.execute("CREATE TABLE late_version AS TABLE first_version");
             statement.execute("SELECT pg_advisory_unlock_all()");
 
-            assertThat(version.get()).isEqualTo(newest);
+            assertThat(preparation).succeedsWithin(Duration.ofMinutes(1));
         }
     }
 
     private static Schema schema(String prefix) {
-        return new Schema(new PostgresDialect(prefix, 3), prefix);
+        return new Schema(new PostgresDialect(prefix), prefix);
     }
 
     @Test

@@ -27,7 +27,7 @@ class TakenBackTest {
     @EnumSource(DatabaseKind.class)
     void offsetsHaveNoGap(DatabaseKind kind) {
         String url = DatabaseServer.shared(kind).url();
-        Dialect dialect = kind.isPostgres() ? new PostgresDialect("back_", 2) : MySqlDialect.of("back_", 2);
+        Dialect dialect = kind.isPostgres() ? new PostgresDialect("back_") : MySqlDialect.of("back_");
         try (TernMQ mq = TernMQ.at(url).set("prefix", "back_").open();
                 Session session = Sessions.dedicated(
                         "moving", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {

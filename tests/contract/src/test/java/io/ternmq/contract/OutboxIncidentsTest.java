@@ -32,7 +32,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -346,7 +345,7 @@ class OutboxIncidentsTest {
     /** Release 0.3 is a plain database queue on the outbox's tables, with an ordered consumer of the outbox's topic. */
     @ParameterizedTest
     @EnumSource(names = {"POSTGRESQL", "MARIADB"})
-    void theBacklogInTheLogComesFirstOnceItsConsumerHasGone(DatabaseKind database) throws SQLException {
+    void theBacklogThatRelease3LeftInTheLogComesFirst(DatabaseKind database) throws SQLException {
         kind = database;
         prefix = "released_";
         String topic = "upgraded-" + kind;
@@ -362,9 +361,6 @@ class OutboxIncidentsTest {
                         .until(() -> received.addAll(relay.receive(3 - received.size(), Duration.ofMinutes(5)))
                                 && received.size() == 3);
                 received.get(1).ack();
-
-                open(SERVER.queue()).close();
-                assertThat(stored(sender, topic)).isEmpty();
             }
             IntStream.range(0, 200).filter(i -> i != 1).forEach(i -> expected.add(Integer.toString(i)));
             commit(sender, topic, "after the upgrade");
@@ -441,7 +437,7 @@ class OutboxIncidentsTest {
     }
 
     @Test
-    void messagesOfTheLastReleaseUnderAnotherNameAreAProblem() throws SQLException {
+    void messagesOfRelease3UnderAnotherNameAreAProblem() throws SQLException {
         prefix = "renamed_";
         try (TernMQ released = openWithoutRelay(SERVER.queue().set("outbox.name", "old"))) {
             commit(released, "renamed", "left behind");
@@ -454,89 +450,13 @@ class OutboxIncidentsTest {
                     .extracting(Health.Problem::subject)
                     .containsExactly("old");
 
-            // While release 0.3 runs, its messages may only be waiting for their server.
-            try (TernMQ released = DatabaseQueue.of(kind, prefix).open();
-                    Receiver relay = released.receiver("old", "old").open()) {
-                patiently().until(() -> relay.receive(1, Duration.ofMinutes(5)).size() == 1);
-                DatabaseServer.shared(kind).execute("UPDATE renamed_log_0 SET stored_at = stored_at - 120000");
-                assertThat(problems(mq, "outbox-stranded")).isEmpty();
-            }
+            DatabaseServer.shared(kind)
+                    .execute("INSERT INTO renamed_process VALUES ('shop+0123456789a', " + Long.MAX_VALUE + ", '')");
+            assertThat(problems(mq, "mixed-versions")).hasSize(1);
+            DatabaseServer.shared(kind).execute("DELETE FROM renamed_process");
         }
         try (TernMQ mq = open(SERVER.queue().set("outbox.adopt", "old"))) {
             awaitStored(mq, "renamed", List.of("left behind"));
-        }
-    }
-
-    /** Release 0.3 moves only the rows without a value in the column {@code half} to the log, and relays from there. */
-    @ParameterizedTest
-    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
-    void aRelayHandsTheMessagesThatItHasTakenBackToTheLastRelease(DatabaseKind database) throws SQLException {
-        kind = database;
-        prefix = "rollback_";
-        String topic = "rolled-back-" + kind;
-        Callable<Long> taken =
-                () -> Queries.number(url(), "SELECT count(*) FROM rollback_waiting WHERE half IS NOT NULL");
-        SendReceipt receipt;
-        try (TernMQ mq = open(SERVER.queue())) {
-            mq.admin().putTopic(topic, 1);
-            mq.admin().configureTopic(topic, settings -> settings.writable(false));
-            receipt = commit(mq, 1, i -> Message.to(topic).body("due").delay(Duration.ofMillis(50)))
-                    .get(0);
-            patiently().until(taken, count -> count == 1);
-        }
-        patiently().until(taken, count -> count == 0);
-
-        try (TernMQ mq = openWithoutRelay(SERVER.queue())) {
-            assertThat(mq.recall(receipt)).as("it may have reached the server").isEqualTo(RecallResult.DELIVERED);
-        }
-        try (TernMQ mq = open(SERVER.queue())) {
-            patiently().until(taken, count -> count == 1);
-            try (TernMQ released = DatabaseQueue.of(kind, prefix).open();
-                    Receiver relay = released.receiver("outbox", "outbox").open()) {
-                patiently().until(() -> relay.receive(1, Duration.ofMinutes(5)).size() == 1);
-                assertThat(stored(mq, topic)).isEmpty();
-            }
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
-    void keyedJobsWaitInOrderUntilRelease3HasGone(DatabaseKind database) throws SQLException {
-        kind = database;
-        prefix = "released_";
-        String topic = "jobs-" + kind;
-        try (TernMQ mq = openWithoutRelay(SERVER.queue());
-                TernMQ released = DatabaseQueue.of(kind, prefix).open();
-                Receiver relay = released.receiver("outbox", "outbox").open()) {
-            commit(
-                    mq,
-                    2,
-                    i -> Message.to(topic)
-                            .replacing("order" + i)
-                            .body("timeout " + i)
-                            .delay(Duration.ofMillis(i == 0 ? 1 : 3_600_000)));
-            commit(mq, topic, "plain");
-            List<Lease> received =
-                    patiently().until(() -> relay.receive(3, Duration.ofMinutes(5)), all -> !all.isEmpty());
-            received.forEach(Lease::ack);
-            open(SERVER.queue()).close();
-
-            assertThat(received).map(lease -> lease.message().text()).containsExactly("plain");
-            assertThat(Queries.number(url(), "SELECT count(*) FROM released_waiting WHERE half = 'outbox relay'"))
-                    .as("the rows that 0.3 ignores and 0.4 relays")
-                    .isEqualTo(2);
-            assertThat(mq.admin().health().reasons()).singleElement().asString().contains("instances of TernMQ 0.3");
-        }
-        try (TernMQ mq = open(SERVER.queue());
-                Connection connection = DriverManager.getConnection(url())) {
-            connection.setAutoCommit(false);
-            mq.joining(connection).cancel(topic, "order1");
-            connection.commit();
-
-            awaitStored(mq, topic, List.of("timeout 0"));
-            patiently().until(() -> lag(mq) == 0);
-            assertThat(mq.admin().delayed(topic).next(1)).isEmpty();
-            assertThat(mq.admin().outbox().rejectedCount()).isZero();
         }
     }
 

@@ -3,6 +3,7 @@ package io.ternmq.contract;
 import static io.ternmq.contract.ReleasedFeatures.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ternmq.JobResult;
 import io.ternmq.Lease;
@@ -13,6 +14,8 @@ import io.ternmq.Receiver;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.TransactionChecker.Decision;
+import io.ternmq.UnavailableException;
+import io.ternmq.jdbc.schema.PrintSchema;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.jdbc.server.Queries;
@@ -24,14 +27,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The queue and the outbox in a release's database open whole, and stay so after the schema's migration. The script
@@ -45,7 +52,7 @@ class ReleasedDatabaseTest {
     @MethodSource("dumps")
     void opensWhole(String dump, @TempDir Path directory) throws Exception {
         int version = Integer.parseInt(dump.split("[.-]", -1)[1]);
-        String url = load(dump);
+        String url = load(dump, "released_" + dump.replaceAll("\\W", "_"));
         try (TernMQ mq = open(url, Decision.UNKNOWN)) {
             assertUnchanged(mq, version);
         }
@@ -59,15 +66,62 @@ class ReleasedDatabaseTest {
         }
     }
 
+    /** MySQL commits each statement of a migration, so a crash leaves the first ones done. */
+    @ParameterizedTest
+    @CsvSource({"postgresql, 0", "mysql, 0", "mysql, 5", "mysql, 19", "mysql, 23", "mysql, 32"})
+    void processesThatStartTogetherFinishAMigration(String family, int statementsDone) throws Exception {
+        String dump = "0.0-83decbb4-" + family + ".sql.gz";
+        String url = load(dump, "interrupted_" + statementsDone);
+        String[] statements =
+                PrintSchema.script("schema", family, "--from", "1").split("(?=-- changeset )", -1);
+        server(dump)
+                .runClient(
+                        "interrupted_" + statementsDone,
+                        String.join("", Arrays.copyOf(statements, 1 + statementsDone)));
+        assertThat(Queries.number(url, "SELECT max(number) FROM tern_version")).isLessThan(3);
+
+        List<CompletableFuture<TernMQ>> starts = Stream.generate(() -> CompletableFuture.supplyAsync(
+                        () -> open(url, Decision.UNKNOWN), task -> new Thread(task).start()))
+                .limit(3)
+                .toList();
+        for (CompletableFuture<TernMQ> start : starts) {
+            try (TernMQ mq = start.get()) {
+                mq.send(Message.to("news").body("migrated"));
+                assertUnchanged(mq, 0);
+            }
+        }
+    }
+
+    /** The ids are those of a build before 0.1, of 0.3, of 0.4, and of 0.5 on an older schema. */
+    @ParameterizedTest
+    @ValueSource(strings = {"postgresql", "mysql"})
+    void nothingIsMigratedWhileAnUnsupportedProcessRuns(String family) throws Exception {
+        String url = load("0.0-83decbb4-" + family + ".sql.gz", "occupied");
+        for (String id : List.of("shop-0123456789ab", "shop+0123456789a", "shop+r0123456789a", "shop~rs0123456789a")) {
+            DatabaseServer.executeAt(url, "INSERT INTO tern_process VALUES ('" + id + "', " + Long.MAX_VALUE + ", '')");
+            assertThatThrownBy(() -> TernMQ.open(url))
+                    .isInstanceOf(UnavailableException.class)
+                    .hasMessageContainingAll(id, "or stop them");
+            DatabaseServer.executeAt(url, "UPDATE tern_process SET until = 0");
+        }
+        assertThat(Queries.number(url, "SELECT max(number) FROM tern_version")).isLessThan(3);
+
+        open(url, Decision.UNKNOWN).close();
+        assertThat(Queries.number(url, "SELECT max(number) FROM tern_version")).isEqualTo(3);
+    }
+
     static List<String> dumps() throws IOException {
         try (Stream<Path> files = Files.list(DUMPS)) {
             return files.map(file -> file.getFileName().toString()).sorted().toList();
         }
     }
 
-    private static String load(String dump) throws IOException {
-        var server = DatabaseServer.shared(dump.contains("mysql") ? DatabaseKind.MARIADB : DatabaseKind.POSTGRESQL);
-        String name = "released_" + dump.replaceAll("\\W", "_");
+    private static DatabaseServer server(String dump) {
+        return DatabaseServer.shared(dump.contains("mysql") ? DatabaseKind.MARIADB : DatabaseKind.POSTGRESQL);
+    }
+
+    private static String load(String dump, String name) throws IOException {
+        DatabaseServer server = server(dump);
         String url = server.createDatabase(name);
         try (InputStream script = new GZIPInputStream(Files.newInputStream(DUMPS.resolve(dump)))) {
             server.runClient(name, new String(script.readAllBytes(), UTF_8));

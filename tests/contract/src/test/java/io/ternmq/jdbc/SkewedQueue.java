@@ -16,7 +16,7 @@ public final class SkewedQueue {
     public static TernMQ open(String url, InstantSource clock) throws SQLException {
         JdbcSettings settings = JdbcSettings.of(Map.of("prefix", "skewed_"));
         Database database = Database.open(DatabaseAddress.of(Address.parse(url), OpenOptions.NONE), settings);
-        String process = ProcessIds.create("", database.dialect());
+        String process = ProcessIds.create("");
         return EngineMQ.of(
                 new JdbcEngine(database, process, settings, OpenOptions.NONE, clock, System::nanoTime),
                 OpenOptions.NONE);

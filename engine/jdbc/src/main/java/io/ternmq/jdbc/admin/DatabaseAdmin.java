@@ -46,13 +46,12 @@ public final class DatabaseAdmin extends SingleShardAdmin {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseAdmin.class);
     private static final long JOB_THREAD_IDLE_S = 5;
 
-    private final boolean hasSchedules;
     private final Map<Class<?>, Object> areas = new HashMap<>();
 
     /** @param timeout how long to wait for each statement */
     public DatabaseAdmin(AdminParts parts, Duration timeout) {
         super(JdbcTopics.BROKER);
-        this.hasSchedules = parts.dialect().version() >= 3;
+
         AdminContext context = AdminContext.of(parts, timeout);
         Jobs jobs = jobs(parts.clock(), parts.session().limits());
         Resender resender = new Resender(context);
@@ -70,7 +69,7 @@ public final class DatabaseAdmin extends SingleShardAdmin {
                 DefinitionAdmin.class,
                 new DefinitionRules(
                         new DatabaseDefinitions(context, this),
-                        () -> hasSchedules ? parts.schedules().list() : List.of(),
+                        parts.schedules()::list,
                         parts.schedules()::checkAll,
                         parts.schedules()::put));
         areas.put(MonitorAdmin.class, new DatabaseMonitorAdmin(context, this));
@@ -126,10 +125,8 @@ public final class DatabaseAdmin extends SingleShardAdmin {
                 Capability.TIMERS,
                 Capability.TRANSACTIONS,
                 Capability.DEFINITIONS,
-                Capability.METRICS);
-        if (hasSchedules) {
-            capabilities.add(Capability.SCHEDULES);
-        }
+                Capability.METRICS,
+                Capability.SCHEDULES);
         return capabilities;
     }
 }

@@ -247,12 +247,10 @@ final class DatabaseMonitorAdmin implements MonitorAdmin {
         QueueSeries.beginExpired(metrics);
         var expired = context.sql().call(context.parts().expiry().expired()::read);
         expired.forEach(count -> QueueSeries.expired(metrics, count.group(), count.topic(), count.messages()));
-        if (context.parts().dialect().version() >= 3) { // an older schema has no counts, and zeros would mislead
-            Map<DiscardReason, Long> discarded =
-                    context.sql().call(new DiscardRows(context.parts().dialect())::read);
-            expired.forEach(count -> discarded.merge(DiscardReason.RETENTION, count.messages(), Long::sum));
-            QueueSeries.discarded(metrics, discarded);
-        }
+        Map<DiscardReason, Long> discarded =
+                context.sql().call(new DiscardRows(context.parts().dialect())::read);
+        expired.forEach(count -> discarded.merge(DiscardReason.RETENTION, count.messages(), Long::sum));
+        QueueSeries.discarded(metrics, discarded);
         metrics.gauge("rocketmq_consumer_connections", "Connected consumers");
         context.progress()
                 .members()

@@ -206,15 +206,14 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
         if (context.catalog().find(name).isEmpty()) {
             return false;
         }
-        if (context.parts().dialect().version() >= 3) { // first, because their next message would create the topic
-            ScheduleAdmin schedules = context.parts().schedules();
-            schedules.list().stream()
-                    .map(ScheduleAdmin.Status::schedule)
-                    .filter(schedule -> schedule.topic().equals(name))
-                    .forEach(schedule -> {
-                        boolean unused = AdminException.runIfFound(() -> schedules.delete(schedule.name()));
-                    });
-        }
+        // The schedules go first, because their next message would create the topic.
+        ScheduleAdmin schedules = context.parts().schedules();
+        schedules.list().stream()
+                .map(ScheduleAdmin.Status::schedule)
+                .filter(schedule -> schedule.topic().equals(name))
+                .forEach(schedule -> {
+                    boolean unused = AdminException.runIfFound(() -> schedules.delete(schedule.name()));
+                });
         return context.await(context.parts().topics().delete(name));
     }
 
@@ -281,7 +280,7 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
         JdbcTopic topic = mustBeNew
                 ? context.await(topics.create(name, partitions, changes)).orElseThrow(() -> alreadyExists(name))
                 : context.await(topics.put(name, partitions, changes));
-        if (changesRetention && context.parts().dialect().version() >= 3) {
+        if (changesRetention) {
             context.sql().call(connection -> {
                 context.parts().expiry().changed(connection, topic.id());
                 return context.parts().topics().refresh(connection, name);

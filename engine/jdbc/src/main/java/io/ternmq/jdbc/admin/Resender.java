@@ -18,7 +18,6 @@ import io.ternmq.jdbc.sql.AppendPosition;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.SqlTransaction;
-import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopic;
@@ -114,9 +113,6 @@ final class Resender {
         Dialect dialect = context.parts().dialect();
 
         boolean isSent = context.sql().call(connection -> {
-            if (resend.isRetry()) {
-                ProcessIds.requireNoPreviousRelease(connection, dialect, "a retry for one group");
-            }
             return SqlTransaction.run(connection, open -> {
                 boolean sends =
                         ResolvedMarks.add(open, dialect, dead.range().id(), dead.offset()) || !resend.skipsMarked();
@@ -140,7 +136,6 @@ final class Resender {
         Dialect dialect = context.parts().dialect();
         String select = "SELECT pos FROM tern_once WHERE grp = ? AND part = ? AND pos = ?";
         boolean isMarked = context.sql().call(connection -> {
-            ProcessIds.requireNoPreviousRelease(connection, dialect, "a retry for one group");
             requireStored(connection, dead);
             return dialect.number(
                             connection,

@@ -5,8 +5,7 @@ import java.time.Duration;
 
 /**
  * Adapts the checkpoint interval. It is one second, or longer if checkpoints are slow. They are slow on a busy
- * database, and also on PostgreSQL with schema version 1 while a long-running transaction is open. Confined to the
- * session thread, except for {@link #pause}.
+ * database. Confined to the session thread, except for {@link #pause}.
  */
 final class CheckpointPace {
 

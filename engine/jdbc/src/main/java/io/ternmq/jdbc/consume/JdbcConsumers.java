@@ -241,13 +241,12 @@ public final class JdbcConsumers implements AutoCloseable {
     }
 
     /**
-     * Describes the groups that have idle processes because a topic has too few partitions, those that wait for
-     * permits in this process, and the consumers of older releases. Call on the thread that holds the connection.
+     * Describes the groups that have idle processes because a topic has too few partitions, and those that wait for
+     * permits in this process. Call on the thread that holds the connection.
      */
     public List<HealthProblem> problems(Connection connection) throws SQLException {
         List<HealthProblem> problems = new ArrayList<>(processes.surplus(connection));
         problems.addAll(GroupRules.permitsStalled(assignor.permitStalls()));
-        problems.addAll(OlderConsumers.problems(connection, dialect, processes.beforeRelease4(connection)));
         return problems;
     }
 

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * Remembers the partitions whose first group started behind their first message, so that its offset does not pass for
- * a delivery. Each has an entry under its id, with its end offset at that time. Schemas before version 3 store none.
+ * a delivery. Each has an entry under its id, with its end offset at that time.
  * Runs on the thread that holds the connection.
  */
 public record LateStartRows(Dialect dialect) {
@@ -22,8 +22,7 @@ public record LateStartRows(Dialect dialect) {
 
     /** Call before a new group commits the offsets at which it starts. */
     void add(Connection connection, JdbcTopic topic) throws SQLException {
-        if (dialect.version() < 3
-                || !new DiscardRows(dialect).committed(connection, topic.id()).isEmpty()) {
+        if (!new DiscardRows(dialect).committed(connection, topic.id()).isEmpty()) {
             return;
         }
         for (JdbcPartition part : topic.parts()) {
@@ -37,10 +36,8 @@ public record LateStartRows(Dialect dialect) {
 
     /** Call when a group's offset is at the partition's first message. */
     public void remove(Connection connection, int part) throws SQLException {
-        if (dialect.version() >= 3) {
-            String delete = "DELETE FROM tern_entry WHERE space = ? AND name = ?";
-            dialect.update(connection, delete, SPACE, Integer.toString(part));
-        }
+        String delete = "DELETE FROM tern_entry WHERE space = ? AND name = ?";
+        dialect.update(connection, delete, SPACE, Integer.toString(part));
     }
 
     /** Returns the offset before which no group has started, by the ids of the partitions {@code p} that match. */

@@ -39,10 +39,6 @@ record OfferRows(Dialect dialect) {
         return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     }
 
-    boolean exists() {
-        return dialect.version() >= 3;
-    }
-
     private static String in(Collection<Integer> parts) {
         return parts.stream().map(String::valueOf).collect(Collectors.joining(", ", "part IN (", ")"));
     }
@@ -61,7 +57,7 @@ record OfferRows(Dialect dialect) {
 
     /** @param parts at least one */
     List<Offer> of(Connection connection, int group, Collection<Integer> parts) throws SQLException {
-        return exists() ? dialect.query(connection, SELECT + in(parts), Offer::of, group) : List.of();
+        return dialect.query(connection, SELECT + in(parts), Offer::of, group);
     }
 
     /** Returns the offers that wait for a retry. */
@@ -93,9 +89,7 @@ record OfferRows(Dialect dialect) {
 
     /** Deletes all offers of a partition whose offset is being reset. */
     void clear(Connection connection, int group, int part) throws SQLException {
-        if (exists()) {
-            dialect.update(connection, "DELETE FROM tern_offer WHERE grp = ? AND part = ?", group, part);
-        }
+        dialect.update(connection, "DELETE FROM tern_offer WHERE grp = ? AND part = ?", group, part);
     }
 
     List<Offer> visible(Connection connection, int group, JdbcTopic topic, String lane, int countMax)

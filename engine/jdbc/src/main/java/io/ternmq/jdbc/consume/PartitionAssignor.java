@@ -9,7 +9,6 @@ import io.ternmq.jdbc.read.ReadHistory;
 import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
-import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.jdbc.topic.Group;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopics;
@@ -149,17 +148,11 @@ final class PartitionAssignor {
      */
     CompletableFuture<Map<String, GroupTopic>> join(Group group, Processes.Registration member, Runnable events) {
         return session.submit("listing the members of group '" + group.name() + "'", connection -> {
-                    if (!member.lane().isEmpty()) {
-                        ProcessIds.requireAllOnVersion3(connection, dialect, "lane '" + member.lane() + "'");
-                    }
                     if (!context.time().holdsLease()) {
                         heartbeat(connection); // a refresh alone would resume groups that may have lost partitions
                     }
                     processes.refresh(connection);
                     processes.requireSameFilters(member);
-                    if (processes.needsFilterLane(member)) {
-                        ProcessIds.requireAllOnVersion3(connection, dialect, "different filters in one group");
-                    }
                     return true;
                 })
                 .thenCompose(same -> register(group, member, events));

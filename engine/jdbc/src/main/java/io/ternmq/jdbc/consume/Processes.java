@@ -6,7 +6,6 @@ import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Dialect;
-import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.protocol.receive.Ordering;
 import java.net.URLDecoder;
@@ -37,13 +36,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Processes {
 
-    /**
-     * How a member takes part. It is stored as a topic's first filter, which earlier versions overwrite with the second:
-     * {@code STATUS@JOINED_MS@ORDERED}.
-     */
+    /** How a member takes part. It is stored as a topic's first filter: {@code STATUS@JOINED_MS@ORDERED}. */
     enum Status {
-        /** Of an earlier version, which skips the messages that only other members want. */
-        LEGACY,
         ACTIVE,
         PAUSED
     }
@@ -62,8 +56,7 @@ final class Processes {
      *
      * @param topics its subscriptions, with each filter as {@link FilterText}
      * @param lane the canary lane; empty for a regular consumer
-     * @param ordering {@link Ordering#KEYS} also for an unordered member of an earlier version
-     * @param joinedMs by the database clock; 0 for a member of an earlier version
+     * @param joinedMs by the database clock
      */
     record Registration(
             String group,
@@ -98,7 +91,7 @@ final class Processes {
         private static Registration parse(String line) {
             String[] words = line.split(" ", 4);
             Map<String, String> topics = new TreeMap<>();
-            String[] details = {Status.LEGACY.name(), "0", "false"};
+            String[] details = {Status.ACTIVE.name(), "0", "false"};
             for (String topic : words[3].split(",", -1)) {
                 int equals = topic.indexOf('=');
                 String first = topics.put(
@@ -122,10 +115,7 @@ final class Processes {
                     Long.parseLong(details[1]));
         }
 
-        /**
-         * Encodes this registration. A canary lane is written as {@code group@lane}, which older releases treat as a
-         * separate group.
-         */
+        /** Encodes this registration. A canary lane is written as {@code group@lane}. */
         private String text() {
             boolean ordered = ordering == Ordering.ALL;
             String details = status + "@" + joinedMs + '@' + ordered + (ordering == Ordering.NONE ? "@unordered" : "");
@@ -168,7 +158,7 @@ final class Processes {
 
         /**
          * Rejects two members whose filters differ, unless they are in different canary lanes or only one is in a lane.
-         * Only regular members in different processes of this version can leave messages to each other.
+         * Only regular members in different processes can leave messages to each other.
          *
          * @throws InvalidRequestException if the filters differ
          */
@@ -310,19 +300,6 @@ final class Processes {
         return problems;
     }
 
-    /** Returns the running processes of releases before 0.4, each with the groups that it consumes for. */
-    Map<String, List<String>> beforeRelease4(Connection connection) throws SQLException {
-        Map<String, List<String>> groups = new TreeMap<>();
-        for (Row row : read(connection, nowMs -> {})) {
-            if (ProcessIds.isBeforeRelease4(row.id())) {
-                groups.put(
-                        row.id(),
-                        row.members().stream().map(Registration::group).toList());
-            }
-        }
-        return groups;
-    }
-
     void leave(Connection connection) throws SQLException {
         dialect.update(connection, "DELETE FROM tern_process WHERE id = ?", id);
     }
@@ -369,15 +346,6 @@ final class Processes {
         return new FilterLanes(owning, widest);
     }
 
-    /** Returns whether a member and one of another process have filters of which neither covers the other. */
-    boolean needsFilterLane(Registration member) {
-        return member.topics().keySet().stream()
-                .filter(topic -> member.isRegular(member.group(), topic))
-                .anyMatch(topic -> otherFilters(member.group(), topic).stream()
-                        .anyMatch(other -> !FilterText.covers(other, member.filter(topic))
-                                && !FilterText.covers(member.filter(topic), other)));
-    }
-
     /** Reads the different filters of a topic's regular members in the other processes. */
     List<String> otherFilters(Connection connection, String group, String topic) throws SQLException {
         return otherFilters(read(connection, nowMs -> {}), group, topic);
@@ -412,9 +380,7 @@ final class Processes {
     }
 
     void requireSameFilters(Registration member) {
-        others().filter(other ->
-                        other.status() == Status.LEGACY || !other.lane().isEmpty())
-                .forEach(member::requireSameFilters);
+        others().filter(other -> !other.lane().isEmpty()).forEach(member::requireSameFilters);
     }
 
     Set<String> othersIn(String group) {

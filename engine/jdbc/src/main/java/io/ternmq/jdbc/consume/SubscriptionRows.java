@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * Makes a group hold a topic from its first subscription, by giving it offsets at the first messages. Until the topic
- * exists, the entry {@code GROUP_ID TOPIC} stands for them. Schemas before version 3 store none. Runs on the thread
+ * exists, the entry {@code GROUP_ID TOPIC} stands for them. Runs on the thread
  * that holds the connection.
  */
 public record SubscriptionRows(Dialect dialect) {
@@ -19,7 +19,7 @@ public record SubscriptionRows(Dialect dialect) {
 
     /** For a member that starts at the earliest message, and commits nothing until it has consumed one. */
     void add(Connection connection, int group, String topic) throws SQLException {
-        if (dialect.version() >= 3 && !start(connection, group, topic)) {
+        if (!start(connection, group, topic)) {
             new EntryRows(dialect).update(connection, SPACE, group + " " + topic, old -> Optional.of(""));
         }
     }
@@ -27,14 +27,11 @@ public record SubscriptionRows(Dialect dialect) {
     /** Returns whether the group was waiting for the topic to be created. */
     public boolean remove(Connection connection, int group, String topic) throws SQLException {
         String delete = "DELETE FROM tern_entry WHERE space = ? AND name = ?";
-        return dialect.version() >= 3 && dialect.update(connection, delete, SPACE, group + " " + topic) == 1;
+        return dialect.update(connection, delete, SPACE, group + " " + topic) == 1;
     }
 
     /** Gives groups their offsets in the topics that have been created since. Call before relying on offsets. */
     public void settle(Connection connection) throws SQLException {
-        if (dialect.version() < 3) {
-            return;
-        }
         var entries = new EntryRows(dialect);
         for (Map.Entry<String, Long> entry : entries.versions(connection, SPACE).entrySet()) {
             String[] names = entry.getKey().split(" ", 2);

@@ -6,8 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Stores a keyed job's {@linkplain OrderingKey#markJob implied ordering key} as an explicit one. Version 0.4 knows no
- * other kind in a database, and must find the job under the same key if it takes over a partition with parked keys.
+ * Stores a keyed job's {@linkplain OrderingKey#markJob implied ordering key} as an explicit one. Every release that
+ * shares the tables must find the job under the same key if it takes over a partition with parked keys.
  */
 public final class JobOrder {
     private JobOrder() {}

@@ -8,21 +8,17 @@ import java.util.Optional;
  * Says which relays can forward an {@linkplain OutboxEnvelopes envelope}, so that it waits for one of them in a rolling
  * deployment. A relay that finds a higher number than it knows holds the envelope's key back.
  *
- * <p>Releases 0.3 and 0.4 do not read the number, so the row also has a mark in its column {@code half}. Release 0.3
- * ignores every row with a mark, and 0.4 every row with another mark than {@link OutboxRows#TAKEN}. A marked row cannot be
- * recalled, so its envelope has no delay of its own.
+ * <p>The row of a numbered envelope also has a mark in its column {@code half}. A marked row cannot be recalled, so its
+ * envelope has no delay of its own.
  */
 public enum EnvelopeFormat {
     /** Has neither a number nor a mark. */
     PLAIN(1),
-    /** A keyed job, or its cancellation. Since release 0.4. */
+    /** A keyed job, or its cancellation. */
     KEYED_JOB(2);
 
     private static final String PROPERTY = "outbox.format";
     private static final EnvelopeFormat NEWEST = KEYED_JOB;
-
-    /** The text that only the stored properties of envelopes with a number contain. */
-    static final String STORED_FIELD = '"' + PROPERTY + "\":";
 
     private final int number;
 

@@ -38,7 +38,7 @@ public final class OutboxEnvelopes {
     private static final String RECALL = "outbox.recall";
     private static final String JOB = "outbox.job";
 
-    /** No server accepts this recall handle, so release 0.3 rejects a job instead of sending it without its key. */
+    /** The recall handle that stored keyed jobs have. No server accepts it. */
     private static final String NO_HANDLE = "(a keyed job, which needs TernMQ 0.4)";
 
     private OutboxEnvelopes() {}

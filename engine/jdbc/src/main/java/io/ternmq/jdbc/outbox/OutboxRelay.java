@@ -6,15 +6,10 @@ import io.ternmq.TernMQException;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.engine.DaemonThreads;
 import io.ternmq.jdbc.topic.JdbcPartition;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -107,9 +102,6 @@ public final class OutboxRelay implements AutoCloseable {
         } catch (InterruptedException | TernMQException e) {
             LOG.warn("Closing without relaying the outbox; its messages stay in the database: {}", e.toString());
         } finally {
-            if (store.settings.relays()) {
-                handBackUnlessRelayed();
-            }
             resign();
         }
     }
@@ -144,17 +136,14 @@ public final class OutboxRelay implements AutoCloseable {
             return assignment;
         }
         pages.settle();
-        Set<String> consumed = leaveToLastRelease();
         if (nowNanos - loginDueNanos >= 0) {
             logIn();
         }
         Assignment renewed = pages.call(connection -> {
             SenderList senders = store.senders(connection, "");
-            List<String> awaited = new ArrayList<>(senders.relayable());
-            awaited.removeAll(consumed);
             List<String> held =
                     leases.renew(connection, store.settings.relays() ? senders.relayableByLease() : Map.of());
-            List<JdbcPartition> all = store.rows.partitions(connection, awaited);
+            List<JdbcPartition> all = store.rows.partitions(connection, senders.relayable());
             List<JdbcPartition> parts = all.stream()
                     .filter(part ->
                             held.contains(NameEscaping.unescape(part.partition().topic())))
@@ -163,35 +152,6 @@ public final class OutboxRelay implements AutoCloseable {
         });
         assignment = renewed;
         return renewed;
-    }
-
-    /**
-     * Returns the topics that release 0.3 relays, as a consumer of the log. While it runs, it gets all their messages,
-     * including those that a relay had taken before a rollback.
-     */
-    private Set<String> leaveToLastRelease() {
-        Set<String> consumed = store.tables.relayedByLastRelease();
-        if (!consumed.isEmpty()) {
-            boolean unused = pages.call(connection -> handBack(connection, consumed));
-        }
-        return consumed;
-    }
-
-    private boolean handBack(Connection connection, Collection<String> topics) throws SQLException {
-        store.rows.handBack(connection, store.rows.partitions(connection, topics));
-        return true;
-    }
-
-    /** The next instance may run release 0.3. The leases show that no other relay is sending these messages. */
-    private void handBackUnlessRelayed() {
-        try {
-            pages.settle();
-            boolean unused = pages.call(connection -> handBack(
-                    connection,
-                    leases.renew(connection, store.senders(connection, "").relayableByLease())));
-        } catch (TernMQException e) {
-            LOG.debug("The outbox's taken messages are left to the next relay: {}", e.toString());
-        }
     }
 
     private void logIn() {

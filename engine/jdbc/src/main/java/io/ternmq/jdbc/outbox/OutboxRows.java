@@ -29,16 +29,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An outbox's rows in {@code tern_waiting}. They have the form that release 0.3 reads and writes. A row is deleted once
- * the target has its message. There is no cursor, so a row that commits late is simply read later. Immutable; runs on
- * the thread that holds the connection.
+ * An outbox's rows in {@code tern_waiting}. A row is deleted once the target has its message. There is no cursor, so
+ * a row that commits late is simply read later. Immutable; runs on the thread that holds the connection.
  */
 record OutboxRows(Dialect dialect, LongSupplier nanoTime) {
 
     /**
      * The value of {@code half} in a row that only the relay may touch: a delayed message that can no longer be
-     * cancelled, one that has come back {@linkplain OutboxLog from the log}, or one whose {@link EnvelopeFormat} release 0.3
-     * does not know.
+     * cancelled, one that has come back {@linkplain OutboxLog from the log}, or one with a numbered
+     * {@link EnvelopeFormat}.
      */
     static final String TAKEN = "outbox relay";
 
@@ -55,7 +54,6 @@ record OutboxRows(Dialect dialect, LongSupplier nanoTime) {
 
     private static final String SIZE = "octet_length(body) + octet_length(props)";
     private static final String IS_OF_OUTBOX = "(half IS NULL OR half LIKE '" + TAKEN + "%')";
-    private static final String FORMAT_POSITION = "POSITION('" + EnvelopeFormat.STORED_FIELD + "' IN props)";
 
     /** The pseudo group id under which {@code tern_once} records the delayed messages that were taken. */
     private static final int TAKEN_GROUP = -3;
@@ -274,13 +272,6 @@ record OutboxRows(Dialect dialect, LongSupplier nanoTime) {
                 && dialect.number(connection, select, topicFields(skipped)).isPresent();
     }
 
-    /** Returns whether a due row has a format that release 0.3 does not know. */
-    boolean hasNumberedFormat(Connection connection, List<JdbcPartition> parts) throws SQLException {
-        String select = "SELECT 1" + dueRows(parts, List.of(), "(SELECT $now)") + " AND " + FORMAT_POSITION + " > 0";
-        return !parts.isEmpty()
-                && dialect.number(connection, select + " LIMIT 1").isPresent();
-    }
-
     Lag lag(Connection connection, List<JdbcPartition> parts) throws SQLException {
         if (parts.isEmpty()) {
             return Lag.NONE;
@@ -328,26 +319,6 @@ record OutboxRows(Dialect dialect, LongSupplier nanoTime) {
         return page.stream()
                 .filter(row -> !row.isCancellable() || taken.contains(row.seq()))
                 .toList();
-    }
-
-    /** Shows release 0.3 the taken rows that it can relay. It ignores a row with a value in {@code half}. */
-    void handBack(Connection connection, List<JdbcPartition> parts) throws SQLException {
-        if (parts.isEmpty()) {
-            return;
-        }
-        // Updating by key locks no gaps, so it neither waits for senders nor blocks them.
-        String select = "SELECT seq" + dueRows(parts, List.of(), "(SELECT $now)") + " AND half = '" + TAKEN + "' AND "
-                + FORMAT_POSITION + " = 0 ORDER BY due, seq LIMIT " + PAGE_ROWS_MAX;
-        List<Long> seqs;
-        do {
-            seqs = dialect.query(connection, select, row -> row.getLong(1));
-            if (!seqs.isEmpty()) {
-                dialect.update(
-                        connection,
-                        "UPDATE tern_waiting" + (dialect.isMySql() ? " FORCE INDEX (PRIMARY)" : "")
-                                + " SET half = NULL WHERE half = '" + TAKEN + "' AND " + seqIn(seqs));
-            }
-        } while (seqs.size() == PAGE_ROWS_MAX);
     }
 
     boolean wasTaken(Connection connection, String idColumn, long dueMs) throws SQLException {

@@ -5,19 +5,18 @@ import io.ternmq.Lag;
 import io.ternmq.OutboxMessages;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.TopicDescription;
+import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** What waits in an outbox's tables, for all applications that share them. Thread-safe; the methods block. */
 public final class OutboxTables {
@@ -32,7 +31,7 @@ public final class OutboxTables {
      *
      * @param address empty if only release 0.3 has used the topic, which does not record it
      * @param user empty without credentials
-     * @param isRelayed whether an instance holds the lease to relay the topic, or one of release 0.3 consumes it
+     * @param isRelayed whether an instance holds the lease to relay the topic
      */
     public record SenderState(String topic, String address, String user, boolean isRelayed) {
         public String describe() {
@@ -54,11 +53,9 @@ public final class OutboxTables {
     public List<SenderState> senders() {
         List<Sender> all = query(connection -> SenderList.read(connection, parts.dialect()));
         List<String> leases = names("SELECT name FROM tern_chore WHERE until > $now");
-        Set<String> consumed = relayedByLastRelease();
         List<SenderState> states = new ArrayList<>();
         for (Sender each : all) {
-            boolean isRelayed =
-                    consumed.contains(each.topic()) || leases.contains(OutboxLeases.name(SenderList.lease(all, each)));
+            boolean isRelayed = leases.contains(OutboxLeases.name(SenderList.lease(all, each)));
             states.add(new SenderState(each.topic(), each.address(), each.user(), isRelayed));
         }
         // An outbox creates its dead-letter topic at once. That tells its topic from those of a queue in the same
@@ -69,29 +66,15 @@ public final class OutboxTables {
         for (String topic : topics) {
             if (topics.contains(admin.deadLetterTopic(topic))
                     && all.stream().noneMatch(each -> each.topic().equals(topic))) {
-                states.add(new SenderState(
-                        topic, "", "", consumed.contains(topic) || leases.contains(OutboxLeases.name(topic))));
+                states.add(new SenderState(topic, "", "", leases.contains(OutboxLeases.name(topic))));
             }
         }
         return states;
     }
 
-    /** Release 0.3 relays a topic as a member of the group with the same name. */
-    Set<String> relayedByLastRelease() {
-        return Awaiting.get(parts.consumers().subscriptions()).stream()
-                .filter(member -> member.filters().containsKey(member.group()))
-                .map(member -> NameEscaping.unescape(member.group()))
-                .collect(Collectors.toSet());
-    }
-
-    /** Returns why some of the topics' messages wait although release 0.3 relays them; empty if none do. */
-    public Optional<String> upgradeObstacle(List<String> topics) {
-        List<String> consumed =
-                relayedByLastRelease().stream().filter(topics::contains).toList();
-        return query(connection -> rows.hasNumberedFormat(connection, rows.partitions(connection, consumed)))
-                ? Optional.of(
-                        "the instances of TernMQ 0.3 relay until the last one has stopped, and cannot relay keyed jobs")
-                : Optional.empty();
+    /** Reports the instances of release 0.3, which would relay the same messages out of order. */
+    public List<HealthProblem> unsupportedProcesses() {
+        return query(connection -> ProcessIds.problems(connection, parts.dialect()));
     }
 
     private List<String> names(String select) {

@@ -46,7 +46,7 @@ final class PageReader {
 
     PageReader(OutboxStore store) {
         this.store = store;
-        this.order = new SendOrder(store.parts.dialect(), store.parts.nanoTime(), connection -> true);
+        this.order = new SendOrder(store.parts.dialect(), store.parts.nanoTime());
         this.logDueNanos = store.parts.nanoTime().getAsLong();
     }
 

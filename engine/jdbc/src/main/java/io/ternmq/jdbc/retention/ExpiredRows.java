@@ -34,9 +34,6 @@ public final class ExpiredRows {
     }
 
     public List<Count> read(Connection connection) throws SQLException {
-        if (dialect.version() < 3) {
-            return List.of();
-        }
         return parse(entries.get(connection, SPACE, NAME).map(Entry::value).orElse(""));
     }
 
@@ -49,7 +46,7 @@ public final class ExpiredRows {
     }
 
     void add(Connection connection, List<Count> lost) throws SQLException {
-        if (dialect.version() < 3 || lost.isEmpty()) {
+        if (lost.isEmpty()) {
             return;
         }
         entries.update(connection, SPACE, NAME, stored -> {

@@ -72,9 +72,6 @@ public final class PinnedTopics {
 
     /** Stores the overdue backlogs for all processes. */
     public Survey survey(Connection connection) throws SQLException {
-        if (dialect.version() < 3) {
-            return new Survey(Set.of(), true);
-        }
         List<Row> rows = spans.where(connection, PartitionSpans.IS_PINNED).stream()
                 .filter(Row::awaitsGroups)
                 .toList();

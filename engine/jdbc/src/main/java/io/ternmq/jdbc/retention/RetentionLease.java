@@ -57,9 +57,6 @@ public final class RetentionLease {
      * so that the settings of the process that started last prevail.
      */
     public void prepare(Connection connection) throws SQLException {
-        if (dialect.version() < 3) {
-            return;
-        }
         stored.store(connection, explicit, !isStarted);
         isStarted = true;
         boolean exists = dialect.number(connection, "SELECT 1 FROM tern_chore WHERE name = ?", NAME)
@@ -86,10 +83,9 @@ public final class RetentionLease {
         if (!knowsTime) {
             return Outcome.TIME_UNKNOWN;
         }
-        String names = dialect.version() < 3 ? "'keep', '" + PER_TOPIC + "'" : "'" + NAME + "'";
-        String update = "UPDATE tern_chore SET owner = ?, until = $now + " + LEASE_MS + " WHERE name IN (" + names
-                + ") AND until <= $now";
-        return dialect.update(connection, update, process) > 0 ? Outcome.ACQUIRED : Outcome.TAKEN;
+        String update =
+                "UPDATE tern_chore SET owner = ?, until = $now + " + LEASE_MS + " WHERE name = ? AND until <= $now";
+        return dialect.update(connection, update, process, NAME) > 0 ? Outcome.ACQUIRED : Outcome.TAKEN;
     }
 
     /** Locks out the versions that would empty whole log tables regardless of a topic's own retention. */

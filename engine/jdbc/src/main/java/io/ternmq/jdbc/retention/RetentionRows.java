@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The queue's retention settings, which are stored so that a process without them deletes no more than the others.
- * Schemas before version 3 store none. Runs on the thread that holds the connection.
+ * Runs on the thread that holds the connection.
  *
  * @param ownTime applies while no time is stored
  */
@@ -37,9 +37,7 @@ public record RetentionRows(Dialect dialect, Duration ownTime) {
     }
 
     private Optional<Long> read(Connection connection, String name) throws SQLException {
-        return dialect.version() < 3
-                ? Optional.empty()
-                : new EntryRows(dialect).get(connection, SPACE, name).map(entry -> Long.valueOf(entry.value()));
+        return new EntryRows(dialect).get(connection, SPACE, name).map(entry -> Long.valueOf(entry.value()));
     }
 
     /** @param replaces false to store only the settings that are missing */

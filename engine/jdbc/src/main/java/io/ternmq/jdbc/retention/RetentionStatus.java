@@ -50,10 +50,8 @@ public final class RetentionStatus {
     }
 
     public void refresh(Connection connection) throws SQLException {
-        if (dialect.version() >= 3) {
-            timeMs = stored.timeMs(connection);
-            block(overdue.read(connection));
-        }
+        timeMs = stored.timeMs(connection);
+        block(overdue.read(connection));
     }
 
     private void block(List<Line> lines) {
@@ -65,9 +63,6 @@ public final class RetentionStatus {
     }
 
     public List<HealthProblem> problems(Connection connection) throws SQLException {
-        if (dialect.version() < 3) {
-            return List.of();
-        }
         long nowMs = dialect.number(connection, "SELECT $now").orElseThrow();
         List<Line> lines = overdue.read(connection);
         block(lines);
@@ -83,13 +78,10 @@ public final class RetentionStatus {
      * @param topic null for all
      */
     public void release(Connection connection, String group, @Nullable String topic) throws SQLException {
-        if (dialect.version() >= 3) {
-            overdue.removeIf(
-                    connection,
-                    line -> line.group().equals(group)
-                            && (topic == null
-                                    || (line.blocksSends() && line.topic().equals(topic))));
-            refresh(connection);
-        }
+        overdue.removeIf(
+                connection,
+                line -> line.group().equals(group)
+                        && (topic == null || (line.blocksSends() && line.topic().equals(topic))));
+        refresh(connection);
     }
 }

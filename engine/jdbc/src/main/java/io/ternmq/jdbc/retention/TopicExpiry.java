@@ -94,9 +94,6 @@ public final class TopicExpiry {
      * Removes the state of deleted partitions.
      */
     public Set<Integer> topics(Connection connection) throws SQLException {
-        if (dialect.version() < 3) {
-            return Set.of();
-        }
         Set<Integer> ids = declaring(connection);
         for (String space : List.of(TRIMMED, PartitionLimits.SIZES)) {
             for (Map.Entry<String, Long> entry :
@@ -179,9 +176,6 @@ public final class TopicExpiry {
      * @return false if work remains for another call
      */
     public boolean pinHeld(Connection connection, long number) throws SQLException {
-        if (dialect.version() < 3) {
-            return true;
-        }
         List<Row> rows = spans.where(connection, "p.earlier LIKE ?", number + ":%").stream()
                 .filter(row -> firstOfNextLog(row) > row.part().begin())
                 .toList();
@@ -367,14 +361,12 @@ public final class TopicExpiry {
         if (!spans.beginAt(connection, row, offset, seen)) {
             return false;
         }
-        if (dialect.version() >= 3) {
-            entries.update(
-                    connection,
-                    TRIMMED,
-                    Integer.toString(row.part().id()),
-                    old -> Optional.of(Long.toString(
-                            Math.max(offset, old.map(Long::parseLong).orElse(0L)))));
-        }
+        entries.update(
+                connection,
+                TRIMMED,
+                Integer.toString(row.part().id()),
+                old -> Optional.of(
+                        Long.toString(Math.max(offset, old.map(Long::parseLong).orElse(0L)))));
         return true;
     }
 

@@ -139,7 +139,7 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
 
     @Override
     public boolean isEmpty() {
-        return dialect.version() < 3;
+        return false; // another process may have stored one
     }
 
     @Override
@@ -150,7 +150,6 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
     @Override
     public void checkTopic(String topic) {
         translated(() -> {
-            dialect.requireVersion3("schedules");
             JdbcNames.checkTopic(topic);
             JdbcNames.requireNotInternal(topic);
             return true;

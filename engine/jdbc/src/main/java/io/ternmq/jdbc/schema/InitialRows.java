@@ -69,7 +69,11 @@ public record InitialRows(Dialect dialect) {
     }
 
     /** Inserts the missing rows, and changes the {@link #stamp}. */
-    public void restore(Connection connection, int version) throws SQLException {
+    public void restore(Connection connection) throws SQLException {
+        restore(connection, SchemaScripts.NEWEST);
+    }
+
+    private void restore(Connection connection, int version) throws SQLException {
         LOG.warn("The tables '{}…' were emptied; inserting their initial rows again", dialect.sql(Dialect.PREFIX));
         try {
             boolean unused = skipIds(connection, 0);

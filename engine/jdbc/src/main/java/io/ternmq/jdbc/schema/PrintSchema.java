@@ -48,7 +48,7 @@ public final class PrintSchema {
         }
         String family = args[1];
         StringBuilder script = new StringBuilder("-- liquibase formatted sql\n\n");
-        for (int version = from + 1; version <= SchemaScripts.newest(family); version++) {
+        for (int version = from + 1; version <= SchemaScripts.NEWEST; version++) {
             int number = 0;
             for (String statement : SchemaScripts.statements(family, version, prefix)) {
                 script.append(changeSet(prefix + version + '-' + ++number, statement))

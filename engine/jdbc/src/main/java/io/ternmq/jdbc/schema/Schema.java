@@ -4,11 +4,11 @@ import io.ternmq.UnavailableException;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.SqlFailures;
 import io.ternmq.jdbc.sql.SqlTransaction;
+import io.ternmq.jdbc.state.ProcessIds;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,63 +35,48 @@ public final class Schema {
 
     private final Dialect dialect;
     private final String prefix;
-    private final int newest;
     private final boolean isPostgres;
-    private Optional<String> hidden = Optional.empty();
+
+    /**
+     * The version whose tables and routines the user can use.
+     *
+     * @param obstacle why that is not the recorded version; empty if it is
+     */
+    private record Usable(int version, String obstacle) {}
 
     public Schema(Dialect dialect, String prefix) {
         this.dialect = dialect;
         this.prefix = prefix;
-        this.newest = SchemaScripts.newest(dialect.family());
         this.isPostgres = !dialect.isMySql();
     }
 
     /**
-     * Checks the schema.
+     * Makes sure that the schema is current. It changes nothing while an unsupported process uses the tables.
      *
      * @param connection in auto-commit mode
      * @param creates whether to create what is missing
-     * @return the schema version to use; if the schema is old and cannot be upgraded, its old version is returned and
-     *     a warning is logged
-     * @throws UnavailableException when the tables are missing, or the database cannot be reached
+     * @throws UnavailableException if the schema stays missing or old, if such a process runs, or if the database
+     *     cannot be reached
      */
-    public int prepare(Connection connection, boolean creates) {
+    public void prepare(Connection connection, boolean creates) {
         try {
             new InitialRows(dialect).restoreAtStart(connection);
-            int version = usableVersion(connection);
-            if (version < newest && creates) {
-                version = upgrade(connection, version);
+            int recorded = version(connection);
+            if (recorded > 0) {
+                ProcessIds.requireAllSupported(connection, dialect, recorded == 1 ? "tern_process" : "$present");
             }
-            if (version < SchemaScripts.VERSION_MIN) {
-                throw new UnavailableException("schema: version " + version + " of the tables '" + prefix
-                        + "…' is too old for this release, which uses version " + newest
-                        + ". Run the script that this prints: " + printCommand(version));
+            Usable usable = usable(connection, recorded);
+            if (usable.version() < SchemaScripts.NEWEST && creates) {
+                usable = upgrade(connection, usable);
             }
-            if (version < newest) {
-                LOG.warn(
-                        "Using version {} of the schema '{}…' instead of version {}: {}. To upgrade, run the SQL printed by: {}",
-                        version,
-                        prefix,
-                        newest,
-                        drawback(version),
-                        printCommand(version));
+            if (usable.version() < SchemaScripts.NEWEST) {
+                throw new UnavailableException("schema: version " + usable.version() + " of the tables '" + prefix
+                        + "…' (expected: " + SchemaScripts.NEWEST + "). " + usable.obstacle()
+                        + "Run the script that this prints: " + printCommand(usable.version()));
             }
-            return version;
         } catch (SQLException e) {
             throw SqlFailures.of("the tables '" + prefix + "…' could not be prepared", e);
         }
-    }
-
-    private String drawback(int version) {
-        String lacking = "it has no schedules, lanes or topic attributes";
-        if (version > 1) {
-            return lacking;
-        }
-        return lacking
-                + (isPostgres
-                        ? ", and consuming slows down while a transaction stays open for hours"
-                        : ", and its stored procedures are missing or may not be executed, so the queue needs"
-                                + " allowMultiQueries");
     }
 
     private String printCommand(int version) {
@@ -99,45 +84,31 @@ public final class Schema {
                 + (version == 0 ? "" : " --from " + version);
     }
 
-    /**
-     * Returns the recorded schema version, or a lower one if a MySQL database lacks that version's procedures. This
-     * happens when the database was restored from a dump made without {@code --routines}.
-     */
-    private int usableVersion(Connection connection) throws SQLException {
-        int version = version(connection);
-        hidden = Optional.empty();
-        if (isPostgres || version < 2) {
-            return version;
+    /** A MySQL database lacks its procedures if it was restored from a dump made without {@code --routines}. */
+    private Usable usable(Connection connection, int recorded) throws SQLException {
+        if (isPostgres || recorded < 2) {
+            return new Usable(recorded, "");
         }
         int usable = 1;
         try {
             call(connection, "tern_append_#(0, '', '[]', '')", "tern_move_#(0, '', '[]', 0)");
             usable = 2;
-            if (version > 2) {
+            if (recorded > 2) {
                 call(
                         connection,
                         "tern_append_unique_#(0, '', '[]', '')",
                         "tern_put_and_send('', '', 0, 0, '', 0, '', 0, '', '')");
             }
-            return version;
+            return new Usable(recorded, "");
         } catch (SQLException e) {
             if (e.getErrorCode() != PROCEDURE_MISSING && !SqlFailures.isForbidden(e)) {
                 throw e;
             }
-            if (version > 2) {
-                hidden = Optional.of("schedules and attributes in the tables '" + prefix + "…' are not available: "
-                        + e.getMessage() + "; create the stored procedures of schema version " + version
-                        + ", and grant the EXECUTE privilege on them");
-            }
-            return usable;
+            return new Usable(
+                    usable,
+                    "Its stored procedures must exist, and the user needs the EXECUTE privilege on them: "
+                            + e.getMessage() + ". ");
         }
-    }
-
-    /**
-     * If the usable schema version cannot see all data in the tables, returns the reason. Call after {@code prepare}.
-     */
-    public Optional<String> hidden() {
-        return hidden;
     }
 
     private int version(Connection connection) throws SQLException {
@@ -168,28 +139,23 @@ public final class Schema {
         }
     }
 
-    /** Returns the version that could be reached with the user's privileges. */
-    private int upgrade(Connection connection, int from) throws SQLException {
+    /** Returns what could be reached with the user's privileges. */
+    private Usable upgrade(Connection connection, Usable from) throws SQLException {
+        String denial = "";
         try {
             if (isPostgres) {
                 upgradePostgres(connection);
             } else {
-                upgradeMySql(connection, from);
+                upgradeMySql(connection, from.version());
             }
         } catch (SQLException e) {
             if (!SqlFailures.isForbidden(e)) {
                 throw e;
             }
-            if (version(connection) < SchemaScripts.VERSION_MIN) {
-                throw new SQLException(
-                        e.getMessage() + ". Have the tables created by the script that this prints: " + printCommand(0),
-                        e.getSQLState(),
-                        e.getErrorCode(),
-                        e);
-            }
-            LOG.warn("The schema '{}…' could not be upgraded: {}", prefix, e.getMessage());
+            denial = "The user may not create what is missing: " + e.getMessage() + ". ";
         }
-        return usableVersion(connection);
+        Usable reached = usable(connection, version(connection));
+        return reached.obstacle().isEmpty() ? new Usable(reached.version(), denial) : reached;
     }
 
     /**
@@ -198,8 +164,8 @@ public final class Schema {
      */
     private void upgradePostgres(Connection connection) throws SQLException {
         int from = SqlTransaction.run(connection, this::runPostgresScripts);
-        if (from < newest) {
-            LOG.info("Created version {} of the schema '{}…'", newest, prefix);
+        if (from < SchemaScripts.NEWEST) {
+            LOG.info("Created version {} of the schema '{}…'", SchemaScripts.NEWEST, prefix);
         }
     }
 
@@ -208,7 +174,7 @@ public final class Schema {
         try (Statement statement = connection.createStatement()) {
             lock(statement);
             int from = versionInTransaction(connection);
-            for (int next = from + 1; next <= newest; next++) {
+            for (int next = from + 1; next <= SchemaScripts.NEWEST; next++) {
                 for (String text : SchemaScripts.statements(dialect.family(), next, prefix)) {
                     statement.execute(text);
                 }
@@ -250,7 +216,7 @@ public final class Schema {
      */
     private void upgradeMySql(Connection connection, int from) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            for (int next = from + 1; next <= newest; next++) {
+            for (int next = from + 1; next <= SchemaScripts.NEWEST; next++) {
                 for (String text : SchemaScripts.statements(dialect.family(), next, prefix)) {
                     // Skip the only procedure of version 1. The engine does not need it, and version 2 replaces it.
                     boolean isReplaced = next == 1 && text.contains("CREATE PROCEDURE");

@@ -7,28 +7,19 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 
 /** The schema migration scripts, one per version and database family. Migrations are additive only. */
 final class SchemaScripts {
 
-    /** The oldest schema version that this engine supports. Newer schemas are accepted. */
-    static final int VERSION_MIN = 1;
+    /** The schema version that this engine needs. Newer schemas are accepted. */
+    static final int NEWEST = 3;
 
-    private static final Map<String, Integer> NEWEST = new TreeMap<>(Map.of("mysql", 3, "postgresql", 3));
-
-    static final Set<String> FAMILIES = NEWEST.keySet();
+    static final List<String> FAMILIES = List.of("mysql", "postgresql");
 
     /** Placeholder for the log table number; a statement that contains it is repeated for each table. */
     private static final String LOG_NUMBER = "${n}";
 
     private SchemaScripts() {}
-
-    static int newest(String family) {
-        return NEWEST.getOrDefault(family, VERSION_MIN);
-    }
 
     /**
      * Returns the statements that migrate to a version from the previous one, each with its preceding comment.

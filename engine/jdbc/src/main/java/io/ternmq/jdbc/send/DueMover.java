@@ -9,7 +9,6 @@ import io.ternmq.jdbc.sql.DueMessage;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.TopicSize;
 import io.ternmq.jdbc.sql.WaitingKey;
-import io.ternmq.jdbc.state.ProcessIds;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -110,8 +109,7 @@ public final class DueMover {
         this.scheduler = scheduler;
         this.nanoTime = nanoTime;
         this.pauseMax = pauseMax;
-        // An earlier release gives a rerouted row a new number, and leaves its mark negated.
-        this.order = new SendOrder(dialect, nanoTime, open -> ProcessIds.areAllOnRelease5(open, dialect));
+        this.order = new SendOrder(dialect, nanoTime);
         this.nextFullScanNanos = nanoTime.getAsLong();
         this.pausedUntilNanos = nextFullScanNanos;
     }

@@ -202,7 +202,7 @@ public record JobRows(Dialect dialect, WaitingMessages waiting) {
         String select = "SELECT p.topic, w.props FROM tern_waiting w JOIN tern_part p ON p.id = w.part WHERE w.seq = ?";
         for (var row : dialect.query(connection, select, each -> Map.entry(each.getInt(1), each.getString(2)), seq)) {
             String key = PropertiesJson.read(row.getValue()).get(PropertyNames.JOB_KEY);
-            if (key != null && dialect.version() >= 3) {
+            if (key != null) {
                 SentId id = JobChange.keyId(row.getKey(), key);
                 String update = "UPDATE tern_sent SET until = GREATEST(until, ?)" + BY_ID + " AND pos = ?";
                 dialect.update(connection, update, untilMs, id.high(), id.low(), seq);

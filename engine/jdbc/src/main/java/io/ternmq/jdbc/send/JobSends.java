@@ -67,14 +67,12 @@ public final class JobSends {
     }
 
     public CompletableFuture<JobOutcome> submit(JobChange change) {
-        rows.dialect().requireVersion3("a keyed job");
         var request = new Request(change, clock.nowMs() + LOCK_WAIT_MS, new CompletableFuture<>());
         return queue.add(request, List.of(change.message()), request.result);
     }
 
     /** Runs within the caller's transaction, on the caller's thread. */
     public JobOutcome join(Connection connection, JobChange change) {
-        rows.dialect().requireVersion3("a keyed job");
         try {
             JobOutcome outcome = rows.join(connection, change).outcome();
             mover.expect();

@@ -77,7 +77,7 @@ public final class PreparedMessages {
      */
     public CompletableFuture<HalfMessageHandle> prepare(
             JdbcPartition part, String group, String id, NewMessage message, RouteMark route) {
-        NewMessage marked = dialect.version() < 3 ? message : route.inPropertiesOf(message);
+        NewMessage marked = route.inPropertiesOf(message);
         return waiting.put(part.id(), clock.nowMs() + FIRST_CHECK_MS, Optional.of(group), marked)
                 .thenApply(seq -> new Half(this, new SendReceipt(id, part.partition(), seq, Optional.empty()), route));
     }

@@ -7,8 +7,7 @@ import io.ternmq.protocol.message.PropertyNames;
  * The number of partitions among which a waiting message's key has chosen, so that {@link WaitingRoutes} can follow a
  * change. It is stored in the column {@code asked}, which otherwise only counts the checks of a half message.
  *
- * @param column the number, either negated or added to {@link #BASE}. Releases before 0.4 know only the negated form,
- *     and reroute correctly only what has an ordering key and no delay.
+ * @param column the number, either negated or added to {@link #BASE}.
  */
 public record RouteMark(int column) {
     /** The message keeps its partition. */

@@ -1,7 +1,6 @@
 package io.ternmq.jdbc.send;
 
 import io.ternmq.jdbc.sql.Dialect;
-import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.SqlTransaction;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -44,7 +43,6 @@ public final class SendOrder {
 
     private final Dialect dialect;
     private final LongSupplier nanoTime;
-    private final Session.Work<Boolean> areNumbersInOrder;
 
     /** The search for overtaken rows has covered the numbers before this one; 0 if there was none. */
     private long searchedSeq;
@@ -76,11 +74,9 @@ public final class SendOrder {
      */
     public record Scope(String condition, List<Object> values, Collection<Long> inHand) {}
 
-    /** @param areNumbersInOrder asked only if numbers and due times disagree; false lets the due times decide */
-    public SendOrder(Dialect dialect, LongSupplier nanoTime, Session.Work<Boolean> areNumbersInOrder) {
+    public SendOrder(Dialect dialect, LongSupplier nanoTime) {
         this.dialect = dialect;
         this.nanoTime = nanoTime;
-        this.areNumbersInOrder = areNumbersInOrder;
         this.stepEndNanos = nanoTime.getAsLong();
         this.nextReleaseNanos = stepEndNanos;
     }
@@ -132,7 +128,7 @@ public final class SendOrder {
         long lastSeq = immediate.get(immediate.size() - 1).seq();
         Optional<Long> overtaken = firstOvertaken(connection, immediate, scope);
         boolean isInOrder = overtaken.isEmpty() && sorted.equals(page);
-        if (isInOrder || !areNumbersInOrder.run(connection)) {
+        if (isInOrder) {
             searchedSeq = lastSeq + 1;
             return page;
         }

@@ -84,15 +84,6 @@ public final class WaitingMessages {
         return put(new Row(part, dueMs, null, message, route), remembered);
     }
 
-    /** Returns false if the tables are too old to have a place for a request. */
-    public boolean remembersRequests() {
-        return dialect.version() >= 3;
-    }
-
-    private int column(RouteMark route) {
-        return dialect.version() < 3 ? 0 : route.column();
-    }
-
     private void store(List<PendingInsert> batch) {
         List<Long> seqs = insertIdempotently(batch);
         for (int i = 0; i < batch.size(); i++) {
@@ -190,7 +181,7 @@ public final class WaitingMessages {
                 .longs(row -> row.message.sentMs())
                 .texts(row -> row.message.props())
                 .bytes(row -> row.message.body())
-                .ints(row -> column(row.route));
+                .ints(row -> row.route.column());
     }
 
     /** Returns the keys of the new rows. */
@@ -253,7 +244,7 @@ public final class WaitingMessages {
                     connection,
                     insert,
                     part,
-                    column(route),
+                    route.column(),
                     half,
                     message.id(),
                     message.sentMs(),
@@ -305,10 +296,10 @@ public final class WaitingMessages {
     }
 
     boolean commit(Connection connection, long seq, String id, RouteMark route) throws SQLException {
-        String unmark = column(route) == 0 ? "" : ", props = " + RouteMark.PLAIN_PROPS;
+        String unmark = route.column() == 0 ? "" : ", props = " + RouteMark.PLAIN_PROPS;
         return decide(
                 connection,
-                "UPDATE tern_waiting SET half = NULL, due = $now, asked = " + column(route) + unmark,
+                "UPDATE tern_waiting SET half = NULL, due = $now, asked = " + route.column() + unmark,
                 seq,
                 id);
     }

@@ -1,6 +1,5 @@
 package io.ternmq.jdbc.sql;
 
-import io.ternmq.UnsupportedException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -36,27 +35,12 @@ public interface Dialect extends Statements {
         return "tern_log_" + log % LOG_TABLES;
     }
 
-    int version();
-
     /**
      * Returns a dialect that qualifies every name, for statements on the application's connections.
      *
      * @param schema the queue's schema; on MySQL and MariaDB, its database
      */
     Dialect qualifiedBy(String schema);
-
-    /**
-     * Rejects a feature that older schemas lack.
-     *
-     * @throws UnsupportedException with the command that upgrades the schema
-     */
-    default void requireVersion3(String feature) {
-        if (version() < 3) {
-            throw new UnsupportedException(feature + ": the schema has version " + version()
-                    + " (expected: 3; run the script that this prints, and restart: tern schema " + family()
-                    + " --prefix " + sql(PREFIX) + " --from " + version() + ")");
-        }
-    }
 
     /**
      * Initializes a new connection.
@@ -163,7 +147,7 @@ public interface Dialect extends Statements {
 
     /**
      * Waits for the running writes that carry the topic's {@link TopicSize}. Later ones wait for the end of the
-     * connection's transaction, and then see its changes. Needs schema version 3.
+     * connection's transaction, and then see its changes.
      */
     void excludeOrderedWrites(Connection connection, int topic) throws SQLException;
 

@@ -13,10 +13,10 @@ import java.util.stream.Collectors;
 
 /**
  * The dialect for MariaDB and MySQL. Statements that lock rows access them by primary key only. InnoDB locks every row
- * that it scans, so a scan would block on the uncommitted rows of the application's transactions. The subclasses differ
- * in how they write to the log.
+ * that it scans, so a scan would block on the uncommitted rows of the application's transactions. The subclass
+ * writes to the log.
  */
-public abstract sealed class MySqlDialect implements Dialect permits MySqlProcedures, MySqlStatementStrings {
+public abstract sealed class MySqlDialect implements Dialect permits MySqlProcedures {
 
     private static final String NOW = "(TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000)";
 
@@ -27,35 +27,26 @@ public abstract sealed class MySqlDialect implements Dialect permits MySqlProced
     private static final long CHECKPOINT_BYTES = 256;
 
     private final String prefix;
-    private final int version;
     private final PacketLimit packet;
     final ReadRouting routing;
 
-    MySqlDialect(String prefix, int version, PacketLimit packet, ReadRouting routing) {
+    MySqlDialect(String prefix, PacketLimit packet, ReadRouting routing) {
         this.routing = routing;
         this.packet = packet;
         this.prefix = prefix;
-        this.version = version;
     }
 
-    /** @param version the schema version; stored procedures exist from version 2 on */
-    public static Dialect of(String prefix, int version) {
-        return of(prefix, version, new ReadRouting());
+    public static Dialect of(String prefix) {
+        return of(prefix, new ReadRouting());
     }
 
-    public static Dialect of(String prefix, int version, ReadRouting routing) {
-        return of(prefix, version, new PacketLimit(), routing);
-    }
-
-    private static Dialect of(String prefix, int version, PacketLimit packet, ReadRouting routing) {
-        return version > 1
-                ? new MySqlProcedures(prefix, version, packet, routing)
-                : new MySqlStatementStrings(prefix, packet, routing);
+    public static Dialect of(String prefix, ReadRouting routing) {
+        return new MySqlProcedures(prefix, new PacketLimit(), routing);
     }
 
     @Override
     public Dialect qualifiedBy(String schema) {
-        return of(quote(schema) + '.' + prefix, version, packet, routing);
+        return new MySqlProcedures(quote(schema) + '.' + prefix, packet, routing);
     }
 
     static String quote(String name) {
@@ -65,11 +56,6 @@ public abstract sealed class MySqlDialect implements Dialect permits MySqlProced
     @Override
     public String family() {
         return "mysql";
-    }
-
-    @Override
-    public int version() {
-        return version;
     }
 
     @Override

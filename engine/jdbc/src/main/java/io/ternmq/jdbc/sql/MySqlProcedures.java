@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes to the log through the stored procedures of schema version 2; {@code mysql-2.sql} describes their arguments. A procedure
+ * Writes to the log through the stored procedures; {@code mysql-2.sql} describes their arguments. A procedure
  * commits or rolls back before it responds, so a stalled process holds no lock.
  *
  * <p>Stored functions would need the {@code SUPER} privilege, and {@code allowMultiQueries} makes SQL injection more
@@ -36,8 +36,8 @@ final class MySqlProcedures extends MySqlDialect {
     /** Whether the path to the server takes several statements in one request; null until that is known. */
     private volatile @Nullable Boolean takesBatches;
 
-    MySqlProcedures(String prefix, int version, PacketLimit packet, ReadRouting routing) {
-        super(prefix, version, packet, routing);
+    MySqlProcedures(String prefix, PacketLimit packet, ReadRouting routing) {
+        super(prefix, packet, routing);
     }
 
     /** The partitions of a batch in ascending order, which is the order in which every process locks them. */

@@ -21,24 +21,21 @@ import org.jspecify.annotations.Nullable;
 public final class PostgresDialect implements Dialect {
 
     private final String prefix;
-    private final int version;
     private final ReadRouting routing;
     private final SynchronousCommit commits;
 
-    /** @param version the schema version; version 1 has no checkpoint tables */
-    public PostgresDialect(String prefix, int version) {
-        this(prefix, version, new ReadRouting());
+    public PostgresDialect(String prefix) {
+        this(prefix, new ReadRouting());
     }
 
-    public PostgresDialect(String prefix, int version, ReadRouting routing) {
-        this(prefix, version, routing, new SynchronousCommit());
+    public PostgresDialect(String prefix, ReadRouting routing) {
+        this(prefix, routing, new SynchronousCommit());
     }
 
-    private PostgresDialect(String prefix, int version, ReadRouting routing, SynchronousCommit commits) {
+    private PostgresDialect(String prefix, ReadRouting routing, SynchronousCommit commits) {
         this.commits = commits;
         this.routing = routing;
         this.prefix = prefix;
-        this.version = version;
     }
 
     @Override
@@ -47,20 +44,15 @@ public final class PostgresDialect implements Dialect {
     }
 
     @Override
-    public int version() {
-        return version;
-    }
-
-    @Override
     public Dialect qualifiedBy(String schema) {
-        return new PostgresDialect('"' + schema.replace("\"", "\"\"") + "\"." + prefix, version, routing, commits);
+        return new PostgresDialect('"' + schema.replace("\"", "\"\"") + "\"." + prefix, routing, commits);
     }
 
     @Override
     public String sql(String text) {
         return text.replace("$now", PREFIX + "now()")
-                .replace("$progress", PREFIX + (appendsCheckpoints() ? "progress" : "claim"))
-                .replace("$present", PREFIX + (appendsCheckpoints() ? "present" : "process"))
+                .replace("$progress", PREFIX + "progress")
+                .replace("$present", PREFIX + "present")
                 .replace(PREFIX, prefix);
     }
 
@@ -252,11 +244,7 @@ public final class PostgresDialect implements Dialect {
 
     @Override
     public boolean[] checkpoint(Connection connection, List<ClaimCheckpoint> checkpoints) throws SQLException {
-        String update = appendsCheckpoints()
-                ? "SELECT tern_keep_notes(?, ?, ?, ?, ?, ?)"
-                : "UPDATE tern_claim c SET done = n.done, mark = n.mark, open = n.open, noted = $now"
-                        + " FROM unnest(?, ?, ?, ?, ?, ?) WITH ORDINALITY n (grp, part, epoch, done, mark, open, i)"
-                        + " WHERE c.grp = n.grp AND c.part = n.part AND c.epoch = n.epoch RETURNING n.i";
+        String update = "SELECT tern_keep_notes(?, ?, ?, ?, ?, ?)";
         Object[] columns = {
             array(connection, "int4", checkpoints, Integer[]::new, ClaimCheckpoint::group),
             array(connection, "int4", checkpoints, Integer[]::new, ClaimCheckpoint::part),
@@ -277,25 +265,21 @@ public final class PostgresDialect implements Dialect {
      */
     @Override
     public boolean appendsCheckpoints() {
-        return version > 1;
+        return true;
     }
 
     @Override
     public void mergeCheckpoint(Connection connection, int group, int part) throws SQLException {
-        if (appendsCheckpoints()) {
-            String update = "UPDATE tern_claim c SET done = p.done, mark = p.mark, open = p.open, noted = p.noted"
-                    + " FROM tern_progress p WHERE c.grp = ? AND c.part = ? AND p.grp = c.grp AND p.part = c.part"
-                    + " AND p.epoch = c.epoch AND (p.done, p.mark, p.open) IS DISTINCT FROM (c.done, c.mark, c.open)";
-            update(connection, update, group, part);
-        }
+        String update = "UPDATE tern_claim c SET done = p.done, mark = p.mark, open = p.open, noted = p.noted"
+                + " FROM tern_progress p WHERE c.grp = ? AND c.part = ? AND p.grp = c.grp AND p.part = c.part"
+                + " AND p.epoch = c.epoch AND (p.done, p.mark, p.open) IS DISTINCT FROM (c.done, c.mark, c.open)";
+        update(connection, update, group, part);
     }
 
     @Override
     public boolean heartbeat(Connection connection, String process, long leaseMs) throws SQLException {
-        return appendsCheckpoints()
-                ? number(connection, "SELECT 1 WHERE tern_renew(?, ?)", process, leaseMs)
-                        .isPresent()
-                : Dialect.super.heartbeat(connection, process, leaseMs);
+        return number(connection, "SELECT 1 WHERE tern_renew(?, ?)", process, leaseMs)
+                .isPresent();
     }
 
     @Override

@@ -35,7 +35,6 @@ public final class EntryRows {
 
     /** Returns the dialect. Throws if the schema is too old to have {@code tern_entry}. */
     private Dialect forSpace(String space) {
-        dialect.requireVersion3(space);
         return dialect;
     }
 
@@ -87,7 +86,6 @@ public final class EntryRows {
      * @param expected {@link Entry#ABSENT} to create the entry
      */
     public boolean put(Connection connection, String space, Entry entry, long expected) throws SQLException {
-        dialect.requireVersion3(space);
         checkName("space", space, SPACE_BYTES_MAX);
         checkName("name", entry.name(), NAME_BYTES_MAX);
         byte[] value = entry.value().getBytes(UTF_8);

@@ -28,19 +28,13 @@ public final class DeletedPartitions {
 
     /** Call before the topic's row is deleted. The entry has no effect while that row exists. */
     void add(Connection connection, JdbcTopic topic) throws SQLException {
-        if (dialect.version() >= 3) {
-            String parts = topic.parts().stream()
-                    .map(part -> Integer.toString(part.id()))
-                    .collect(Collectors.joining(" "));
-            entries.update(connection, SPACE, Integer.toString(topic.id()), old -> Optional.of(parts));
-        }
+        String parts =
+                topic.parts().stream().map(part -> Integer.toString(part.id())).collect(Collectors.joining(" "));
+        entries.update(connection, SPACE, Integer.toString(topic.id()), old -> Optional.of(parts));
     }
 
     /** Returns false if time ran out before all rows were deleted. */
     public boolean deleteRows(Connection connection, BooleanSupplier hasTime) throws SQLException {
-        if (dialect.version() < 3) {
-            return true;
-        }
         for (String topic : entries.versions(connection, SPACE).keySet()) {
             Optional<Entry> entry = entries.get(connection, SPACE, topic);
             String select = "SELECT id FROM tern_topic WHERE id = ?";

@@ -16,7 +16,7 @@ import java.util.Optional;
 /**
  * Counts discarded messages in one entry for each reason, which all processes share. Only the process whose statement
  * discarded the messages adds them, and it does so afterwards. A crash in between therefore loses a count, but repeats
- * none. Schemas before version 3 store no counts. Runs on the thread that holds the connection.
+ * none. Runs on the thread that holds the connection.
  */
 public record DiscardRows(Dialect dialect) {
     private static final String SPACE = "discarded";
@@ -24,7 +24,7 @@ public record DiscardRows(Dialect dialect) {
     /** Also covers the reasons of later versions. */
     private static final int REASONS_MAX = 1_000;
 
-    /** Leaves out {@link DiscardReason#RETENTION}, which is stored by group and topic. Needs schema version 3. */
+    /** Leaves out {@link DiscardReason#RETENTION}, which is stored by group and topic. */
     public Map<DiscardReason, Long> read(Connection connection) throws SQLException {
         Map<DiscardReason, Long> counts = new EnumMap<>(DiscardReason.class);
         for (Entry entry : new EntryRows(dialect).list(connection, SPACE, "", REASONS_MAX)) {
@@ -39,7 +39,7 @@ public record DiscardRows(Dialect dialect) {
 
     /** Ignores a count below 1. */
     public void add(Connection connection, DiscardReason reason, long count) throws SQLException {
-        if (count > 0 && dialect.version() >= 3) {
+        if (count > 0) {
             new EntryRows(dialect)
                     .update(
                             connection,

@@ -66,7 +66,7 @@ final class EmptiedTables {
         List<Group> cachedGroups = lostGroups.addTo(topics.cachedGroups());
         listener.run();
         if (stored.isEmpty()) {
-            initial.restore(connection, dialect.version());
+            initial.restore(connection);
             stored = initial.stamp(connection);
         }
         int idMax = Stream.of(

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /**
  * The last errors of an ordered group in a partition, by offset, which explain its blocked keys. The entry
- * {@code GROUP/PARTITION} has a line {@code OFFSET ERROR} for each. Schemas before version 3 store none.
+ * {@code GROUP/PARTITION} has a line {@code OFFSET ERROR} for each.
  */
 public record FailureRows(Dialect dialect) {
     private static final String SPACE = "failure";
@@ -30,18 +30,13 @@ public record FailureRows(Dialect dialect) {
     }
 
     public Map<Long, String> read(Connection connection, int group, int part) throws SQLException {
-        return dialect.version() < 3
-                ? Map.of()
-                : parse(new EntryRows(dialect)
-                        .get(connection, SPACE, group + "/" + part)
-                        .map(Entry::value)
-                        .orElse(""));
+        return parse(new EntryRows(dialect)
+                .get(connection, SPACE, group + "/" + part)
+                .map(Entry::value)
+                .orElse(""));
     }
 
     public void add(Connection connection, int group, int part, Map<Long, String> errors) throws SQLException {
-        if (dialect.version() < 3) {
-            return;
-        }
         new EntryRows(dialect).update(connection, SPACE, group + "/" + part, stored -> {
             Map<Long, String> all = parse(stored.orElse(""));
             errors.forEach((offset, error) -> remember(all, offset, error.replaceAll("\\p{Cc}", " ")));
@@ -72,9 +67,7 @@ public record FailureRows(Dialect dialect) {
     }
 
     private void delete(Connection connection, String pattern) throws SQLException {
-        if (dialect.version() >= 3) {
-            dialect.update(connection, "DELETE FROM tern_entry WHERE space = ? AND name LIKE ?", SPACE, pattern);
-        }
+        dialect.update(connection, "DELETE FROM tern_entry WHERE space = ? AND name LIKE ?", SPACE, pattern);
     }
 
     private static Map<Long, String> parse(String text) {

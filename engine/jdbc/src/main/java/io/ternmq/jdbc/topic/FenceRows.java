@@ -31,10 +31,8 @@ public final class FenceRows {
 
     /** Returns an SQL expression for a number that changes with every new fence, and is 0 before the first. */
     public static String stamp(Dialect dialect) {
-        return dialect.version() < 3
-                ? "0"
-                : "coalesce((SELECT e.version FROM tern_entry e WHERE e.space = '" + SPACE + "' AND e.name = '" + STAMP
-                        + "'), 0)";
+        return "coalesce((SELECT e.version FROM tern_entry e WHERE e.space = '" + SPACE + "' AND e.name = '" + STAMP
+                + "'), 0)";
     }
 
     public Fences get(Connection connection, int topic) throws SQLException {
@@ -46,10 +44,6 @@ public final class FenceRows {
     /** @param count at most the number of the topic's partition rows */
     void resize(Connection connection, int topic, int count) throws SQLException {
         String update = "UPDATE tern_topic SET partitions = ? WHERE id = ? AND partitions <> ?";
-        if (dialect.version() < 3) {
-            dialect.update(connection, update, count, topic, count);
-            return;
-        }
         SqlTransaction.run(connection, open -> {
             dialect.excludeOrderedWrites(open, topic);
             if (dialect.update(open, update, count, topic, count) == 1) {
@@ -80,8 +74,6 @@ public final class FenceRows {
     }
 
     void delete(Connection connection, int topic) throws SQLException {
-        if (dialect.version() >= 3) {
-            rows.update(connection, SPACE, Integer.toString(topic), stored -> Optional.empty());
-        }
+        rows.update(connection, SPACE, Integer.toString(topic), stored -> Optional.empty());
     }
 }

@@ -135,7 +135,7 @@ public final class JdbcTopics {
      * @throws StaleRouteException if the cached topic has another partition count
      */
     public @Nullable TopicSize size(Partition partition, int routeSize) {
-        if (routeSize == 0 || dialect.version() < 3) {
+        if (routeSize == 0) {
             return null;
         }
         JdbcTopic topic = topicOf(partition);
@@ -216,7 +216,7 @@ public final class JdbcTopics {
         var isOwn = new AtomicBoolean();
         return session.submit("creating topic '" + name + "'", connection -> {
             if (!isOwn.get()) {
-                var unused = topicAttributes.checked(connection, Map.of(), attributes);
+                var unused = topicAttributes.checked(Map.of(), attributes);
                 CatalogLimit.PARTITIONS.requireCapacity(connection, dialect, count);
                 isOwn.set(true); // if the response is lost, the retry must finish the topic, not reject it
                 isOwn.set(insertTopic(connection, name, count));
@@ -254,7 +254,7 @@ public final class JdbcTopics {
             throws SQLException {
         JdbcTopic existing = load(connection, name);
         Map<String, String> changes =
-                topicAttributes.checked(connection, existing == null ? Map.of() : existing.attributes(), attributes);
+                topicAttributes.checked(existing == null ? Map.of() : existing.attributes(), attributes);
         // Insert only if needed: even an ignored INSERT uses up ids, and they have only 31 bits.
         if (existing == null || existing.parts().size() < count) {
             int added = existing == null ? count : count - existing.parts().size();
@@ -518,8 +518,7 @@ public final class JdbcTopics {
         String operation = "putting group '" + name + "'";
         return session.submit(operation, connection -> {
                     Group stored = loadGroup(connection, name);
-                    return groupAttributes.checked(
-                            connection, stored == null ? Map.of() : stored.attributes(), attributes);
+                    return groupAttributes.checked(stored == null ? Map.of() : stored.attributes(), attributes);
                 })
                 .thenCompose(changes -> getOrCreateGroupWithinLimit(name)
                         .thenCompose(group -> session.submit(operation, connection -> {
@@ -580,13 +579,11 @@ public final class JdbcTopics {
             deleteProgress(connection, "grp = " + group.id());
             new FailureRows(dialect).deleteGroup(connection, group.id());
             groupAttributes.delete(connection, group.id());
-            if (dialect.version() >= 3) {
-                dialect.update(
-                        connection,
-                        "DELETE FROM tern_entry WHERE space = ? AND name = ?",
-                        Group.PERMITS_SPACE,
-                        Integer.toString(group.id()));
-            }
+            dialect.update(
+                    connection,
+                    "DELETE FROM tern_entry WHERE space = ? AND name = ?",
+                    Group.PERMITS_SPACE,
+                    Integer.toString(group.id()));
             discards.add(connection, DiscardReason.GROUP_DELETED, deleted ? owedCount : 0);
             return deleted;
         });
@@ -626,13 +623,11 @@ public final class JdbcTopics {
     /** @param condition on the columns {@code grp} and {@code part} */
     private void deleteProgress(Connection connection, String condition) throws SQLException {
         dialect.deleteUnlocked(connection, "tern_once", Dialect.ONCE_KEY, condition);
-        List<String> tables = new ArrayList<>(List.of("tern_claim", "tern_answered"));
+        List<String> tables = new ArrayList<>(List.of("tern_claim", "tern_answered", "tern_offer"));
         if (dialect.appendsCheckpoints()) {
             tables.add("tern_note");
         }
-        if (dialect.version() >= 3) {
-            tables.add("tern_offer");
-        }
+
         for (String table : tables) {
             dialect.update(connection, "DELETE FROM " + table + " WHERE " + condition);
         }

@@ -6,7 +6,6 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.admin.common.FairAttributes;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.state.EntryRows;
-import io.ternmq.jdbc.state.ProcessIds;
 import io.ternmq.protocol.attribute.Priority;
 import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.receive.Ordering;
@@ -42,9 +41,7 @@ public final class StoredAttributes {
 
     /** Returns an SQL expression that {@link #read} decodes, so that loading attributes needs no extra statement. */
     public String column(String id) {
-        return dialect.version() < 3
-                ? "NULL"
-                : "(SELECT e.value FROM tern_entry e WHERE e.space = '" + space + "' AND e.name = concat(" + id + "))";
+        return "(SELECT e.value FROM tern_entry e WHERE e.space = '" + space + "' AND e.name = concat(" + id + "))";
     }
 
     public static Map<String, String> read(ResultSet row, int column) throws SQLException {
@@ -75,10 +72,8 @@ public final class StoredAttributes {
      *
      * @param changes an empty value removes an attribute
      * @throws InvalidRequestException if a name or a value is invalid
-     * @throws io.ternmq.UnsupportedException if the schema or a running process is too old for them
      */
-    Map<String, String> checked(Connection connection, Map<String, String> current, Map<String, String> changes)
-            throws SQLException {
+    Map<String, String> checked(Map<String, String> current, Map<String, String> changes) {
         check(changes);
         Map<String, String> differing = new TreeMap<>();
         changes.forEach((name, value) -> {
@@ -87,13 +82,7 @@ public final class StoredAttributes {
                 differing.put(name, plain);
             }
         });
-        if (differing.values().stream().anyMatch(value -> !value.isEmpty())) {
-            ProcessIds.requireAllOnVersion3(connection, dialect, "attributes " + differing);
-        }
-        Map<String, String> result = merged(current, differing);
-        if (differing.keySet().stream().anyMatch(name -> FairAttributes.includes(name) && result.containsKey(name))) {
-            ProcessIds.requireAllOnRelease4(connection, dialect, "fair keys");
-        }
+        Map<String, String> unused = merged(current, differing);
         return differing;
     }
 
@@ -147,8 +136,6 @@ public final class StoredAttributes {
     }
 
     void delete(Connection connection, int id) throws SQLException {
-        if (dialect.version() >= 3) {
-            rows.update(connection, space, Integer.toString(id), stored -> Optional.empty());
-        }
+        rows.update(connection, space, Integer.toString(id), stored -> Optional.empty());
     }
 }

@@ -390,12 +390,6 @@ class DatabaseAdminTest {
                 "RETRY_TOPIC",
                 () -> admin.deadLetters()
                         .retry("billing", id, new MessageAdmin.Edit(null, null, Map.of("RETRY_TOPIC", "other"))));
-        server.execute(
-                "INSERT INTO lacks_process VALUES ('process-0123456789ab', lacks_now() + 60000, 'mailer LEASED old orders=*')");
-        assertRejected(
-                "unsupported",
-                "process-0123456789ab",
-                () -> admin.deadLetters().retry("billing", id, MessageAdmin.Edit.NONE));
         assertThat(admin.deadLetters().summaries()).containsExactly(new DeadLetterAdmin.Summary("billing", 1, 1));
 
         mq.close();

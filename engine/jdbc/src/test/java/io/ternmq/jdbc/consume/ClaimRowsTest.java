@@ -21,7 +21,7 @@ class ClaimRowsTest {
     void anOwnerWhoseClaimAFailoverHasLostCannotOverwriteTheNextOwnersProgress() throws SQLException {
         DatabaseServer database = DatabaseServer.shared(DatabaseKind.POSTGRESQL);
         TernMQ.at(database.url()).set("prefix", "epoch_").open().close();
-        Dialect dialect = new PostgresDialect("epoch_", 3);
+        Dialect dialect = new PostgresDialect("epoch_");
         var rows = new ClaimRows(dialect);
         try (Connection connection = database.connect()) {
             connection.setAutoCommit(false);

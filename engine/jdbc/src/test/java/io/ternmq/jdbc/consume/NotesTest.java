@@ -23,10 +23,7 @@ import org.junit.jupiter.api.Test;
 class NotesTest {
 
     private static final String PREFIX = "notes_";
-    private static final Dialect NEW = new PostgresDialect(PREFIX, 2);
-
-    /** Of a process of the version before, which knows only the tables of schema 1. */
-    private static final Dialect OLD = new PostgresDialect(PREFIX, 1);
+    private static final Dialect DIALECT = new PostgresDialect(PREFIX);
 
     private static final int PARTS = 8;
     private static final long[] EPOCHS = new long[PARTS + 1];
@@ -49,7 +46,7 @@ class NotesTest {
             holder.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
             statement.execute("SELECT 1 FROM notes_claim");
             for (int part = 1; part <= PARTS; part++) {
-                EPOCHS[part] = Objects.requireNonNull(new ClaimRows(NEW).claim(connection, 1, part, 0, "one"))
+                EPOCHS[part] = Objects.requireNonNull(new ClaimRows(DIALECT).claim(connection, 1, part, 0, "one"))
                         .checkpoint()
                         .epoch();
             }
@@ -73,13 +70,13 @@ class NotesTest {
         List<ClaimCheckpoint> notes = IntStream.rangeClosed(1, PARTS)
                 .mapToObj(part -> new ClaimCheckpoint(1, part, EPOCHS[part], done, done + 256, ""))
                 .toList();
-        assertThat(NEW.checkpoint(connection, notes)).hasSize(PARTS).containsOnly(true);
-        assertThat(NEW.heartbeat(connection, "one", 20_000)).isTrue();
-        assertThat(new ClaimRows(NEW).of(connection, 1).values())
+        assertThat(DIALECT.checkpoint(connection, notes)).hasSize(PARTS).containsOnly(true);
+        assertThat(DIALECT.heartbeat(connection, "one", 20_000)).isTrue();
+        assertThat(new ClaimRows(DIALECT).of(connection, 1).values())
                 .hasSize(PARTS)
                 .allSatisfy(claim -> assertThat(claim.done()).isEqualTo(done));
         try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(NEW.sql("SELECT until > $now FROM $present"))) {
+                ResultSet row = statement.executeQuery(DIALECT.sql("SELECT until > $now FROM $present"))) {
             assertThat(row.next() && row.getBoolean(1)).isTrue();
         }
     }
@@ -114,32 +111,26 @@ class NotesTest {
     }
 
     @Test
-    void processesOfBothVersionsGoOnWhereTheOtherWas() throws SQLException {
+    void anOwnerContinuesAtItsPredecessorsCheckpoint() throws SQLException {
         int group = 2;
-        long epoch = claim(NEW, group, "new").checkpoint().epoch();
-        assertThat(NEW.checkpoint(connection, List.of(note(group, epoch, 10)))).containsExactly(true);
-        new ClaimRows(NEW).release(connection, group, 1, epoch);
-
-        ClaimRows.Claimed old = claim(OLD, group, "old");
-        assertThat(old.checkpoint().committed()).isEqualTo(10);
-        assertThat(OLD.checkpoint(
-                        connection, List.of(note(group, old.checkpoint().epoch(), 20))))
+        long epoch = claim(group, "first").checkpoint().epoch();
+        assertThat(DIALECT.checkpoint(connection, List.of(note(group, epoch, 10))))
                 .containsExactly(true);
-        assertThat(new ClaimRows(NEW).of(connection, group).get(1).done()).isEqualTo(20);
+        new ClaimRows(DIALECT).release(connection, group, 1, epoch);
 
-        ClaimRows.Claimed killed = claim(NEW, group, "killed"); // the old one has no row: it is gone
-        assertThat(killed.checkpoint().committed()).isEqualTo(20);
-        assertThat(NEW.checkpoint(
+        ClaimRows.Claimed killed = claim(group, "killed");
+        assertThat(killed.checkpoint().committed()).isEqualTo(10);
+        assertThat(DIALECT.checkpoint(
                         connection, List.of(note(group, killed.checkpoint().epoch(), 30))))
                 .containsExactly(true);
-        assertThat(claim(NEW, group, "next").checkpoint().committed()).isEqualTo(30);
-        assertThat(NEW.checkpoint(
+        assertThat(claim(group, "next").checkpoint().committed()).isEqualTo(30);
+        assertThat(DIALECT.checkpoint(
                         connection, List.of(note(group, killed.checkpoint().epoch(), 40))))
                 .containsExactly(false);
     }
 
-    private static ClaimRows.Claimed claim(Dialect dialect, int group, String process) throws SQLException {
-        return Objects.requireNonNull(new ClaimRows(dialect).claim(connection, group, 1, 0, process));
+    private static ClaimRows.Claimed claim(int group, String process) throws SQLException {
+        return Objects.requireNonNull(new ClaimRows(DIALECT).claim(connection, group, 1, 0, process));
     }
 
     private static ClaimCheckpoint note(int group, long epoch, long done) {

@@ -50,7 +50,6 @@ class MigrationToolsTest {
             assertThat(Queries.number(url, "SELECT max(number) FROM " + prefix + "version"))
                     .isEqualTo(3);
             List<String> handled = new CopyOnWriteArrayList<>();
-            // A DataSource without allowMultiQueries cannot fall back to version 1.
             try (TernMQ mq = TernMQ.at("jdbc:")
                     .using(new DriverManagerDataSource(url))
                     .set("prefix", prefix)

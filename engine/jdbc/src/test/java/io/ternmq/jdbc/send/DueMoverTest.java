@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class DueMoverTest {
     private static final Duration POLL = Duration.ofMillis(200);
 
-    private final Dialect dialect = new PostgresDialect("relay_", 3);
+    private final Dialect dialect = new PostgresDialect("relay_");
     private final List<Duration> scheduled = new ArrayList<>();
 
     @AutoClose

@@ -30,7 +30,7 @@ class SessionTest {
         List<CompletableFuture<Boolean>> asked = new ArrayList<>();
         for (int i = 0; i < SESSIONS; i++) {
             var session = Sessions.dedicated(
-                    "test-" + i, () -> neverOpen(waiting), new PostgresDialect("tern_", 2), System::nanoTime);
+                    "test-" + i, () -> neverOpen(waiting), new PostgresDialect("tern_"), System::nanoTime);
             sessions.add(session);
             asked.add(session.submit("testing", connection -> true));
         }
@@ -45,7 +45,7 @@ class SessionTest {
     void requestsBeyondTheLimitAreRejectedAndReported() throws Exception {
         var waiting = new CountDownLatch(1);
         var session =
-                Sessions.dedicated("test", () -> neverOpen(waiting), new PostgresDialect("tern_", 2), System::nanoTime);
+                Sessions.dedicated("test", () -> neverOpen(waiting), new PostgresDialect("tern_"), System::nanoTime);
         var unused = session.submit("testing", connection -> true);
         waiting.await();
         for (int i = 0; i < LimitKind.DATABASE_REQUESTS.max(); i++) {
@@ -66,8 +66,8 @@ class SessionTest {
     @Timeout(60)
     void closingDoesNotWaitForConnectionsThatCannotBeGivenBack() throws Exception {
         var closing = new CountDownLatch(1);
-        var session = Sessions.dedicated(
-                "test", () -> neverClosed(closing), new PostgresDialect("tern_", 2), System::nanoTime);
+        var session =
+                Sessions.dedicated("test", () -> neverClosed(closing), new PostgresDialect("tern_"), System::nanoTime);
         assertThat(session.submit("testing", connection -> true).join()).isTrue();
         Session.closeAll(Duration.ofMillis(50), session);
         closing.await();

@@ -65,7 +65,7 @@ final class OlderInstance implements AutoCloseable {
 
     private static synchronized ClassLoader release() throws Exception {
         if (release == null) {
-            Process build = new ProcessBuilder("../checker/build-released", System.getProperty("ternmq.release", "0.4"))
+            Process build = new ProcessBuilder("../checker/build-released", System.getProperty("ternmq.release", "0.5"))
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
             Path lib = Path.of(new String(build.getInputStream().readAllBytes(), UTF_8).strip(), "lib");

@@ -2,33 +2,27 @@ package io.ternmq.server.problem;
 
 import static io.ternmq.admin.problem.ProblemKind.DEAD_LETTERS;
 import static io.ternmq.admin.problem.ProblemKind.DELIVERY_LATE;
-import static io.ternmq.admin.problem.ProblemKind.FAIR_KEYS_IGNORED;
 import static io.ternmq.admin.problem.ProblemKind.IDLE_PROCESSES;
 import static io.ternmq.admin.problem.ProblemKind.MIXED_VERSIONS;
 import static io.ternmq.admin.problem.ProblemKind.RETENTION_BLOCKED;
 import static io.ternmq.admin.problem.ProblemKind.UNAVAILABLE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ternmq.Health;
 import io.ternmq.Message;
 import io.ternmq.TernMQ;
-import io.ternmq.fixtures.LastRelease;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
-import io.ternmq.server.ChildJvm;
 import io.ternmq.server.DatabaseServers;
 import io.ternmq.server.cli.CommandRun;
-import io.ternmq.server.cli.Main;
 import io.ternmq.server.problem.ProblemViews.Entry;
-import java.io.File;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,41 +77,19 @@ class DatabaseProblemsTest {
     }
 
     @Test
-    void aConsumerOfAnOlderReleaseJoinsAFairGroup() throws Exception {
+    void aConsumerOfAnUnsupportedReleaseStarts() throws Exception {
         try (var servers = new DatabaseServers(DatabaseServer.shared(DatabaseKind.POSTGRESQL), folder)) {
             var views =
                     new ProblemViews(servers.url(), servers.start().httpPorts().get(0), null);
-            try (TernMQ mq = TernMQ.open(servers.url())) {
-                mq.admin().putTopic("pages", 1);
-                mq.admin().configureGroup("render", group -> group.fairBy("tenant"));
-                Process older = startReleased("sub", "pages", "--group", "render", "--connect", servers.url());
-                try {
-                    assertThat(views.awaitBegin(MIXED_VERSIONS, FAIR_KEYS_IGNORED))
-                            .map(problem -> problem.get("detail").asText())
-                            .hasSize(2)
-                            .allMatch(detail -> detail.contains("a release before 0.4"));
+            DatabaseServer.executeAt(
+                    servers.url(), "INSERT INTO tern_process VALUES ('shop+r0123456789a', tern_now() + 600000, '')");
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(views.http().text("GET", "problems", ""))
+                            .contains(MIXED_VERSIONS.code(), "shop+r0123456789a", "upgrade them to 0.5"));
 
-                    mq.admin().configureGroup("render", group -> group.withoutFairKeys());
-                    views.awaitEnd(FAIR_KEYS_IGNORED);
-                } finally {
-                    older.destroy();
-                }
-                views.awaitEnd(MIXED_VERSIONS);
-            }
+            DatabaseServer.executeAt(servers.url(), "DELETE FROM tern_process WHERE id = 'shop+r0123456789a'");
+            views.awaitEnd(MIXED_VERSIONS);
         }
-    }
-
-    /** Runs a command of version 0.3, whose distribution has no JDBC driver. */
-    private Process startReleased(String... arguments) throws IOException {
-        String driver = Stream.of(ChildJvm.CLASS_PATH.split(File.pathSeparator))
-                .filter(entry -> Path.of(entry).getFileName().toString().startsWith("postgresql-"))
-                .findFirst()
-                .orElseThrow();
-        String classPath = LastRelease.directory() + "/lib/*" + File.pathSeparator + driver;
-        return new ProcessBuilder(ChildJvm.command("128m", classPath, Main.class.getName(), arguments))
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("released.log").toFile())
-                .start();
     }
 
     @Test
