@@ -1,10 +1,8 @@
 package io.ternmq.contract.model;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.ternmq.Credentials;
 import io.ternmq.TernMQ;
+import io.ternmq.fixtures.LastRelease;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -15,7 +13,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** An instance of a release, in a class loader of its own. It sends nothing, but relays and maintains the tables. */
+/** An instance of the last release, in a class loader of its own. It sends nothing, but relays and maintains the tables. */
 final class OlderInstance implements AutoCloseable {
 
     private static @Nullable ClassLoader release;
@@ -65,11 +63,7 @@ final class OlderInstance implements AutoCloseable {
 
     private static synchronized ClassLoader release() throws Exception {
         if (release == null) {
-            Process build = new ProcessBuilder("../checker/build-released", System.getProperty("ternmq.release", "0.5"))
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start();
-            Path lib = Path.of(new String(build.getInputStream().readAllBytes(), UTF_8).strip(), "lib");
-            assertThat(build.waitFor()).as("the build of the release").isZero();
+            Path lib = LastRelease.directory().resolve("lib");
             List<URL> jars = new ArrayList<>();
             try (Stream<Path> files = Files.list(lib)) {
                 for (Path jar : files.toList()) {
