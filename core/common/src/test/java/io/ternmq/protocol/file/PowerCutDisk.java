@@ -37,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -159,8 +158,8 @@ final class PowerCutDisk extends FileSystemProvider {
     }
 
     private Path wrap(Path real) {
-        return (Path) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {Path.class}, new Name(this, real));
+        return (Path)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Path.class}, new Name(this, real));
     }
 
     private static Path unwrap(Path path) {
@@ -202,7 +201,8 @@ final class PowerCutDisk extends FileSystemProvider {
     }
 
     @Override
-    public SeekableByteChannel newByteChannel(Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes) {
+    public SeekableByteChannel newByteChannel(
+            Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes) {
         throw new UnsupportedOperationException();
     }
 
