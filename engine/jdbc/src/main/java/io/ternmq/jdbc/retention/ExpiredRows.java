@@ -23,13 +23,11 @@ public final class ExpiredRows {
     /** The maximum number of group and topic pairs. Further pairs share one count, which bounds the entry's size. */
     private static final int PAIRS_MAX = 5_000;
 
-    private final Dialect dialect;
     private final EntryRows entries;
 
     public record Count(String group, String topic, long messages) {}
 
     ExpiredRows(Dialect dialect) {
-        this.dialect = dialect;
         this.entries = new EntryRows(dialect);
     }
 

@@ -58,7 +58,6 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
     private static final ScheduleProgressText PROGRESS = new ScheduleProgressText();
 
     private final Session session;
-    private final Dialect dialect;
     private final EntryRows rows;
     private final SharedState state;
     private final JdbcTopics topics;
@@ -88,7 +87,6 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
             DatabaseClock clock,
             Duration pollInterval) {
         this.session = session;
-        this.dialect = dialect;
         this.rows = new EntryRows(dialect);
         this.state = state;
         this.topics = topics;

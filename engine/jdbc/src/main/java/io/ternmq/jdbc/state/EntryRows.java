@@ -33,17 +33,12 @@ public final class EntryRows {
         this.dialect = dialect;
     }
 
-    /** Returns the dialect. Throws if the schema is too old to have {@code tern_entry}. */
-    private Dialect forSpace(String space) {
-        return dialect;
-    }
-
     private static Entry entry(ResultSet row) throws SQLException {
         return new Entry(row.getString(1), new String(row.getBytes(2), UTF_8), row.getLong(3));
     }
 
     public Optional<Entry> get(Connection connection, String space, String name) throws SQLException {
-        return forSpace(space).first(connection, SELECT + " AND name = ?", EntryRows::entry, space, name);
+        return dialect.first(connection, SELECT + " AND name = ?", EntryRows::entry, space, name);
     }
 
     /**
@@ -59,24 +54,23 @@ public final class EntryRows {
 
     public long version(Connection connection, String space, String name) throws SQLException {
         String select = "SELECT version FROM tern_entry WHERE space = ? AND name = ?";
-        return forSpace(space).number(connection, select, space, name).orElse(Entry.ABSENT);
+        return dialect.number(connection, select, space, name).orElse(Entry.ABSENT);
     }
 
     /** Returns the versions of all entries of a space by name, without their values. */
     public Map<String, Long> versions(Connection connection, String space) throws SQLException {
         String select = "SELECT name, version FROM tern_entry WHERE space = ?";
-        return forSpace(space).map(connection, select, row -> Map.entry(row.getString(1), row.getLong(2)), space);
+        return dialect.map(connection, select, row -> Map.entry(row.getString(1), row.getLong(2)), space);
     }
 
     public List<Entry> list(Connection connection, String space, String after, int countMax) throws SQLException {
         String select = SELECT + " AND name > ? ORDER BY name LIMIT " + countMax;
-        return forSpace(space).query(connection, select, EntryRows::entry, space, after);
+        return dialect.query(connection, select, EntryRows::entry, space, after);
     }
 
     public long stamp(Connection connection, String space) throws SQLException {
         String select = "SELECT coalesce(sum(version), 0) FROM tern_entry WHERE space = ?";
-        return forSpace(space)
-                .query(connection, select, row -> row.getBigDecimal(1).longValue(), space)
+        return dialect.query(connection, select, row -> row.getBigDecimal(1).longValue(), space)
                 .get(0);
     }
 
@@ -118,7 +112,7 @@ public final class EntryRows {
             message.props(),
             message.body()
         };
-        long changed = forSpace(space).number(connection, call, arguments).orElseThrow();
+        long changed = dialect.number(connection, call, arguments).orElseThrow();
         return changed == 1 || version(connection, space, entry.name()) == entry.version();
     }
 
@@ -132,7 +126,7 @@ public final class EntryRows {
 
     public boolean delete(Connection connection, String space, String name, long expected) throws SQLException {
         String delete = "DELETE FROM tern_entry WHERE space = ? AND name = ? AND version = ?";
-        return forSpace(space).update(connection, delete, space, name, expected) == 1;
+        return dialect.update(connection, delete, space, name, expected) == 1;
     }
 
     public Optional<String> update(

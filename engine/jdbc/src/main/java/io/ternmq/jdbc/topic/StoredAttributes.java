@@ -28,13 +28,11 @@ public final class StoredAttributes {
 
     public static final String GROUPS = "group";
 
-    private final Dialect dialect;
     private final EntryRows rows;
     private final String space;
 
     /** @param space {@link #TOPICS} or {@link #GROUPS} */
     public StoredAttributes(Dialect dialect, String space) {
-        this.dialect = dialect;
         this.rows = new EntryRows(dialect);
         this.space = space;
     }
