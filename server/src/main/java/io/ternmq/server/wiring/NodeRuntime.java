@@ -127,7 +127,7 @@ public final class NodeRuntime implements AutoCloseable {
             ShardSettings first = settings.limits().shard();
             if (log.log().endPosition() == 0 && !first.initialLevel().isAtLeast(FeatureLevel.OLDEST_SERVED)) {
                 LOG.warn(
-                        "feature.level is {}, but this version writes at least level {}, which versions before 0.5 cannot open",
+                        "feature.level is {}, but the new data gets level {}, which versions before 0.5 cannot open",
                         first.initialLevel().number(),
                         FeatureLevel.OLDEST_SERVED.number());
             }

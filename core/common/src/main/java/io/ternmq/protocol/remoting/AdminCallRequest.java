@@ -10,7 +10,7 @@ import java.util.List;
  * @param operation the operation's name, such as {@code topics.get}; empty to ask only for the shards and capabilities
  * @param broker the broker name of the shard to call; empty to call all shards
  * @param who the caller as user@host; written to the audit log if the server has no user accounts
- * @param featureLevel the number of the newest feature level that the client knows, by which a client before 0.5 is rejected
+ * @param featureLevel the number of the newest feature level that the client knows
  */
 public record AdminCallRequest(String operation, String broker, String who, List<byte[]> arguments, int featureLevel) {
     public AdminCallRequest(String operation, String broker, String who, List<byte[]> arguments) {

@@ -165,7 +165,7 @@ public final class PartitionDirectory {
     }
 
     /**
-     * Returns the id that the data got when it was created; empty until this node has applied the first entry of the metadata.
+     * Returns the id that the data got when it was created; empty until this node has the first entry of the metadata.
      *
      * @param otherwise for data that was created without one
      */

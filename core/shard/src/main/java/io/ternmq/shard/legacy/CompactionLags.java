@@ -10,7 +10,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Version 0.1 compacted only messages older than the server's retention time. Its topics keep that as their minimum lag. */
+/**
+ * Version 0.1 compacted only messages older than the server's retention time. Its topics keep that time as
+ * their minimum lag.
+ */
 public final class CompactionLags {
     /** The added attribute, and the record's row in its entry. */
     private static final int LAG_BYTES = 128;
