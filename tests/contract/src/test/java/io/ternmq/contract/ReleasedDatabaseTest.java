@@ -175,17 +175,18 @@ class ReleasedDatabaseTest {
 
     /** The port is fixed, because an outbox stores the address that its messages are for. */
     private static void assertOutboxIsRelayed(String url, int version, Path directory) throws IOException {
-        try (TernServer unused = TernServer.start(new SettingsReader()
-                        .text("data.dir", directory.toString(), "test")
-                        .text("nameserver.port", "0", "test")
-                        .text("broker.port", "14911", "test")
-                        .text("grpc.enabled", "false", "test")
-                        .text("kafka.enabled", "false", "test")
-                        .text("mqtt.enabled", "false", "test")
-                        .text("http.enabled", "false", "test")
-                        .text("log.segment-size", "1MiB", "test")
-                        .text("log.reserve-size", "1MiB", "test")
-                        .settings());
+        TernServer server = TernServer.start(new SettingsReader()
+                .text("data.dir", directory.toString(), "test")
+                .text("nameserver.port", "0", "test")
+                .text("broker.port", "14911", "test")
+                .text("grpc.enabled", "false", "test")
+                .text("kafka.enabled", "false", "test")
+                .text("mqtt.enabled", "false", "test")
+                .text("http.enabled", "false", "test")
+                .text("log.segment-size", "1MiB", "test")
+                .text("log.reserve-size", "1MiB", "test")
+                .settings());
+        try (server;
                 TernMQ mq = RemoteServer.queueAt("tern://127.0.0.1:14911")
                         .outbox(url)
                         .open()) {

@@ -70,7 +70,8 @@ class ReleasedFeaturesTest {
         ReleasedFeatures features = unpack(name);
         Instant dayAfter = written().plus(Duration.ofDays(1));
         Callable<AutoCloseable> start = () -> SkewedServer.start(settings("0", 0), dayAfter);
-        try (AutoCloseable unused = upgrade(features, start)) {
+        AutoCloseable server = upgrade(features, start);
+        try (server) {
             features.assertPagedSessionsResume();
         }
         assertRestores(features, backups());
@@ -102,7 +103,8 @@ class ReleasedFeaturesTest {
                 .close();
 
         // Without the destination, only the site's own log tells it of the fence.
-        try (TernServer unused = TernServer.start(settings("0", 0));
+        TernServer fenced = TernServer.start(settings("0", 0));
+        try (fenced;
                 TernMQ mq = TernMQ.open("tern://127.0.0.1:" + PORTS.get(0))) {
             assertThatThrownBy(() -> mq.send(Message.to("events").body("late"))).hasMessageContaining("fenced");
         }
@@ -165,7 +167,8 @@ class ReleasedFeaturesTest {
 
     /** Returns the servers after their second start. */
     private static AutoCloseable upgrade(ReleasedFeatures features, Callable<AutoCloseable> start) throws Exception {
-        try (AutoCloseable unused = start.call();
+        AutoCloseable first = start.call();
+        try (first;
                 TernMQ mq = features.open()) {
             features.assertUnchanged();
             assertThat(mq.admin().finalizeUpgrade()).isTrue();
