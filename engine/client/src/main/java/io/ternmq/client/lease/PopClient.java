@@ -1,8 +1,5 @@
 package io.ternmq.client.lease;
 
-import java.util.stream.Collectors;
-import java.util.function.Predicate;
-import java.util.Set;
 import io.ternmq.ClosedException;
 import io.ternmq.LeaseLostException;
 import io.ternmq.TernMQException;
@@ -28,10 +25,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /** Receives and settles the leases of one member. Thread-safe. */
 public final class PopClient {

@@ -1,6 +1,5 @@
 package io.ternmq.client.lease;
 
-import io.ternmq.protocol.message.PropertyNames;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -20,6 +19,7 @@ import io.ternmq.client.wire.TurnedConnections;
 import io.ternmq.engine.GroupMember.LeaseRequest;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.MemberOptions;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
@@ -350,10 +350,14 @@ class PopClientTest {
         message.setStoreHost(new InetSocketAddress(InetAddress.getLoopbackAddress(), 2));
         try {
             Map<String, String> fields = Map.of(
-                    "popTime", Long.toString(nowMs.get()),
-                    "invisibleTime", Long.toString(INVISIBLE.toMillis()),
-                    "reviveQid", "0",
-                    "hasRetries", "false");
+                    "popTime",
+                    Long.toString(nowMs.get()),
+                    "invisibleTime",
+                    Long.toString(INVISIBLE.toMillis()),
+                    "reviveQid",
+                    "0",
+                    "hasRetries",
+                    "false");
             var records = new ByteArrayOutputStream();
             for (int offset = 0; offset < bodies.length; offset++) {
                 message.setBody(bodies[offset].getBytes(UTF_8));
@@ -361,9 +365,7 @@ class PopClientTest {
                 int colon = bodies[offset].indexOf(':');
                 MessageAccessor.setProperties(
                         message,
-                        colon < 0
-                                ? Map.of()
-                                : Map.of(PropertyNames.SHARDING_KEY, bodies[offset].substring(0, colon)));
+                        colon < 0 ? Map.of() : Map.of(PropertyNames.SHARDING_KEY, bodies[offset].substring(0, colon)));
                 records.writeBytes(MessageDecoder.encode(message, false));
             }
             return new Answer(ResponseCode.SUCCESS, fields, records.toByteArray());
