@@ -489,6 +489,11 @@ public final class Shard implements AutoCloseable {
         return loop.doWork();
     }
 
+    /** Returns how long the shard's thread would sleep after a round without work. For tests that have no thread. */
+    long idleNanos() {
+        return loop.idleNanos();
+    }
+
     /**
      * Runs one step of the log's background work and returns whether it did anything. For tests whose log has no
      * thread.

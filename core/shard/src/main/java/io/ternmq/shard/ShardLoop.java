@@ -300,11 +300,11 @@ final class ShardLoop {
 
     /** Returns the maximum time to sleep after an idle iteration. */
     long idleNanos() {
-        return TimeUnit.MILLISECONDS.toNanos(Math.max(1, nextMs() - nowMs));
+        return TimeUnit.MILLISECONDS.toNanos(Math.max(1, Math.min(nextTaskMs(), waiters.nextMs(nowMs)) - nowMs));
     }
 
     /** Returns when the next timed task is due, in epoch milliseconds. */
-    private long nextMs() {
+    private long nextTaskMs() {
         if (unwritten) {
             return retryWriteMs;
         }
@@ -312,8 +312,7 @@ final class ShardLoop {
             return nowMs + Deadlines.TICK_MS; // the other tasks stay due for ever
         }
         long nextMs = Math.min(housekeeping.nextMs(), Math.min(delayed.nextDueMs(), timed.nextDueMs()));
-        nextMs = Math.min(nextMs, Math.min(transactions.nextDueMs(), leases.nextMs(nowMs)));
-        return waiters.isEmpty() ? nextMs : Math.min(nextMs, nowMs + Deadlines.TICK_MS);
+        return Math.min(nextMs, Math.min(transactions.nextDueMs(), leases.nextMs(nowMs)));
     }
 
     /**

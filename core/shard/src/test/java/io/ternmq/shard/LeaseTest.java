@@ -22,10 +22,14 @@ import io.ternmq.shard.record.CommittedOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaseTest {
     private final FaultyDisk disk = new FaultyDisk(1);
@@ -244,6 +248,27 @@ class LeaseTest {
         shard.advance(10_100);
         assertThat(second.answered).isTrue();
         assertThat(second.result()).isEqualTo(ReceiveOutcome.Kind.NOTHING);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 10, 63, 64, 65, 500, 20_000})
+    void anIdleShardWakesWhenALongPollEndsAndRarelyBefore(long waitMs) {
+        ShardFixture.Waiting read = shard.await("orders", 0, waitMs);
+        assertEndsAfter(waitMs, () -> read.wakeUps > 0);
+
+        Consuming.Take receive = billing.ask(8, Consuming.INVISIBLE_MS, waitMs);
+        assertEndsAfter(waitMs, () -> receive.answered);
+    }
+
+    /** Advances the clock as far as the shard's thread would sleep, until the poll has ended. */
+    private void assertEndsAfter(long waitMs, BooleanSupplier hasEnded) {
+        long startMs = shard.clock.time();
+        int wakeUps = 0;
+        for (; !hasEnded.getAsBoolean(); wakeUps++) {
+            shard.advance(TimeUnit.NANOSECONDS.toMillis(shard.shard().idleNanos()));
+        }
+        assertThat(shard.clock.time() - startMs).isBetween(waitMs, waitMs + 1);
+        assertThat(wakeUps).isLessThanOrEqualTo((int) (3 + waitMs / 50));
     }
 
     @Test

@@ -173,7 +173,8 @@ final class ShardedFetch {
 
     private void readAfterPause() {
         int pausing = step;
-        caller.callerLoop().later(REJECTED_PAUSE_MS, () -> {
+        long remainingMs = Math.max(0, deadlineMs - clockMs.getAsLong());
+        caller.callerLoop().later(Math.min(REJECTED_PAUSE_MS, remainingMs), () -> {
             if (step == pausing) {
                 read(0);
             }

@@ -199,14 +199,15 @@ final class ShardedReceive {
         }
 
         private void watchAgain(long pauseMs) {
-            if (remainingMs() <= 0) {
+            long remainingMs = remainingMs();
+            if (remainingMs <= 0) {
                 return;
             }
             if (pauseMs == 0) {
                 watch();
                 return;
             }
-            caller.callerLoop().later(pauseMs, () -> {
+            caller.callerLoop().later(Math.min(pauseMs, remainingMs), () -> {
                 if (!isDone) {
                     watch();
                 }

@@ -17,7 +17,7 @@ public final class Deadlines {
     /** The id that stands for "no timer". */
     public static final long NONE = -1;
 
-    /** The timer resolution, provided that {@link #poll} is called at least this often. */
+    /** The span of deadlines that share a map, and the longest time until a step of the clock is noticed. */
     public static final long TICK_MS = 64;
 
     private static final int PER_POLL_MAX = 1_000;
@@ -37,7 +37,7 @@ public final class Deadlines {
     @FunctionalInterface
     public interface Timed {
         /**
-         * Called at most one tick after the deadline, unless the shard was busy.
+         * Called at the deadline, or later if the shard was busy.
          *
          * @param nowMs the shard time
          */
@@ -131,8 +131,20 @@ public final class Deadlines {
         return existed;
     }
 
-    public boolean isEmpty() {
+    boolean isEmpty() {
         return ticks.isEmpty();
+    }
+
+    /**
+     * Returns when to call {@link #poll} next, or {@link Long#MAX_VALUE} if there are no timers. That is the end of the
+     * first deadline's millisecond, because a wait that began within a millisecond would otherwise end too early.
+     */
+    public long nextMs(long nowMs) {
+        if (ticks.isEmpty()) {
+            return Long.MAX_VALUE;
+        }
+        long earliestMs = ticks.firstEntry().getValue().earliestMs;
+        return Math.max(nowMs, Math.min(earliestMs, nowMs + TICK_MS - 1) + 1);
     }
 
     /** Fires due timers, up to a limit per call, and returns their count. Call again if the limit was reached. */

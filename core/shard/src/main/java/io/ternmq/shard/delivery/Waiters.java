@@ -128,12 +128,9 @@ public final class Waiters {
         return deadlines.poll(nowMs);
     }
 
-    /**
-     * Returns whether there are no waiters. While there are any, call {@link #expire} at least every
-     * {@link Deadlines#TICK_MS} ms.
-     */
-    public boolean isEmpty() {
-        return count == 0;
+    /** Returns when {@link #expire} is next due, in epoch milliseconds. */
+    public long nextMs(long nowMs) {
+        return deadlines.nextMs(nowMs);
     }
 
     /** Wakes the waiters whose clients have disconnected, and returns their count. */

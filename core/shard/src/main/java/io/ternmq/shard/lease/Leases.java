@@ -515,7 +515,7 @@ public final class Leases {
         if (waits.hasWork() || !failedMessages.isEmpty()) {
             return nowMs;
         }
-        return Math.min(fairGroups.nextMs(nowMs), deadlines.isEmpty() ? Long.MAX_VALUE : nowMs + Deadlines.TICK_MS);
+        return Math.min(fairGroups.nextMs(nowMs), deadlines.nextMs(nowMs));
     }
 
     public boolean isChanged() {

@@ -55,7 +55,7 @@ class WaitersTest {
         }
 
         assertThat(ready()).containsExactly(one);
-        assertThat(waiters.isEmpty()).isTrue();
+        assertThat(waiters.count()).isZero();
         waiters.messageAppended(7, 0, true);
         assertThat(ready()).isEmpty();
     }

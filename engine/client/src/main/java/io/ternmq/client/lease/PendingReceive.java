@@ -291,7 +291,8 @@ final class PendingReceive {
         }
     }
 
+    /** Rounds up, so that the receive does not end before its deadline. */
     private long remainingMs() {
-        return TimeUnit.NANOSECONDS.toMillis(deadlineNs - context.nanoClock().nanoTime());
+        return -Math.floorDiv(context.nanoClock().nanoTime() - deadlineNs, TimeUnit.MILLISECONDS.toNanos(1));
     }
 }

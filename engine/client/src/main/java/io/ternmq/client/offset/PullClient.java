@@ -135,7 +135,8 @@ public final class PullClient {
 
     private CompletableFuture<Found> pull(
             ServerConnection serverConnection, ReadRequest request, Decoder decoder, long deadlineNs) {
-        long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - nanoClock.nanoTime());
+        // Rounded up, because a response before the deadline would cause another pull.
+        long remainingMs = -Math.floorDiv(nanoClock.nanoTime() - deadlineNs, TimeUnit.MILLISECONDS.toNanos(1));
         long waitMs = Math.max(0, Math.min(WAIT_MS_MAX, remainingMs));
         int flags = PullRequest.FLAG_SUBSCRIPTION | (waitMs > 0 ? PullRequest.FLAG_SUSPEND : 0);
         var call = new Call(RequestCode.PULL_MESSAGE, what(request), timeoutMs).field(WideRecords.FIELD, "true");
