@@ -24,8 +24,15 @@ public interface TimerAdmin {
      * waits during the whole scan is returned at least once. A page may be empty and still have a next page.
      */
     default Page<TimedMessage> pending(Page.Request page) {
-        throw AdminException.unsupported("listing all delayed messages");
+        return pendingOf("", page);
     }
+
+    /**
+     * Like {@link #pending}, with the same cursors, but copies and decodes only the messages of one topic.
+     *
+     * @param topic empty for all
+     */
+    Page<TimedMessage> pendingOf(@Name String topic, Page.Request page);
 
     /** Returns the topic of the message with this handle. May throw if the message is no longer waiting. */
     @Name

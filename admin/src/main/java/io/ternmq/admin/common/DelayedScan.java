@@ -1,5 +1,6 @@
 package io.ternmq.admin.common;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.TimerAdmin;
 import io.ternmq.admin.TimerAdmin.TimedMessage;
@@ -29,21 +30,54 @@ public final class DelayedScan {
         for (int i = 0;
                 i < READS_PER_PAGE_MAX && next != null && found.size() < request.limit() && !size.isFull();
                 i++) {
-            Page<TimedMessage> part = timers.pending(new Page.Request(next, request.limit() - found.size()));
+            Page<TimedMessage> part = whole(timers, topic, new Page.Request(next, request.limit() - found.size()));
             for (TimedMessage timed : part.items()) {
-                if (topic.isEmpty() || topic.equals(timed.topic())) {
-                    var shown = timed.message().truncatedTo(BODY_BYTES_MAX);
-                    boolean unused = size.add(shown, shown.body().length);
-                    found.add(new TimedMessage(timed.handle(), timed.topic(), timed.deliverAt(), shown));
-                }
+                var shown = timed.message().truncatedTo(BODY_BYTES_MAX);
+                boolean unused = size.add(shown, shown.body().length);
+                found.add(new TimedMessage(timed.handle(), timed.topic(), timed.deliverAt(), shown));
             }
             next = part.next();
         }
         return new Page<>(found, next);
     }
 
-    /** Returns the messages that are due next, as {@link TimerAdmin#next} does, but from a scan of all. */
-    public static List<TimedMessage> earliest(TimerAdmin timers, String topic, int countMax) {
+    /** Calls {@link TimerAdmin#pendingOf}, or filters the messages of all topics if the server is older than 0.6. */
+    public static Page<TimedMessage> whole(TimerAdmin timers, String topic, Page.Request request) {
+        if (topic.isEmpty()) {
+            return timers.pending(request);
+        }
+        try {
+            return timers.pendingOf(topic, request);
+        } catch (AdminException rejection) {
+            if (!rejection.isUnsupported()) {
+                throw rejection;
+            }
+        }
+        Page<TimedMessage> all = timers.pending(request);
+        return new Page<>(
+                all.items().stream()
+                        .filter(timed -> timed.topic().equals(topic))
+                        .toList(),
+                all.next());
+    }
+
+    /** Like {@link TimerAdmin#next}, but scans on if the messages of other topics have used up its limit. */
+    public static TimerAdmin.Listing next(TimerAdmin timers, String topic, int countMax) {
+        TimerAdmin.Listing first = timers.next(topic, "", countMax);
+        if (topic.isEmpty() || first.complete() || first.messages().size() >= countMax) {
+            return first;
+        }
+        try {
+            return new TimerAdmin.Listing(earliest(timers, topic, countMax), true);
+        } catch (AdminException rejection) {
+            if (rejection.isTransient()) {
+                throw rejection;
+            }
+            return first; // before version 0.5, a server scans neither several shards nor for a user without a role
+        }
+    }
+
+    private static List<TimedMessage> earliest(TimerAdmin timers, String topic, int countMax) {
         var earliest = new TreeSet<>(Comparator.comparing(TimedMessage::deliverAt)
                 .thenComparing(TimedMessage::handle)
                 .thenComparing(timed -> timed.message().id()));

@@ -24,9 +24,9 @@ public record FirstItems<T>(List<T> items, boolean truncated) {
         return cut(found, countMax, PageSize.mayBeFull(found));
     }
 
-    /** @param topic empty for all */
-    public static FirstItems<TimerAdmin.TimedMessage> ofDelayed(TimerAdmin timers, String topic, int countMax) {
-        TimerAdmin.Listing next = timers.next(topic, "", oneMore(countMax));
+    /** Like {@link #of}, for a list of delayed messages, which also ends if there are too many to examine. */
+    public static FirstItems<TimerAdmin.TimedMessage> ofDelayed(int countMax, IntFunction<TimerAdmin.Listing> first) {
+        TimerAdmin.Listing next = first.apply(oneMore(countMax));
         return cut(next.messages(), countMax, !next.complete());
     }
 

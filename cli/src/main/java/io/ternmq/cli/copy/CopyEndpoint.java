@@ -12,6 +12,7 @@ import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TimerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.admin.common.DelayedScan;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.OutgoingMessage;
@@ -243,12 +244,17 @@ public final class CopyEndpoint {
 
     /** Visits each delayed message at least once. */
     void forEachTimer(Consumer<TimerAdmin.TimedMessage> action) {
+        forEachTimerOf("", action);
+    }
+
+    /** @param topic empty for all */
+    void forEachTimerOf(String topic, Consumer<TimerAdmin.TimedMessage> action) {
         for (String shard : admin(ServerAdmin::shards)) {
             String cursor = "";
             while (cursor != null) {
                 var request = new Page.Request(cursor, Page.LIMIT_MAX);
                 Page<TimerAdmin.TimedMessage> page =
-                        admin(admin -> admin.shard(shard).timers().pending(request));
+                        admin(admin -> DelayedScan.whole(admin.shard(shard).timers(), topic, request));
                 page.items().forEach(action);
                 cursor = page.next();
             }

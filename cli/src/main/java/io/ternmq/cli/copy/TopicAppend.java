@@ -163,12 +163,10 @@ public final class TopicAppend {
         };
         // Timers come first, so that one that fires meanwhile is found in its partition.
         if (to.admin(admin -> admin.timers().counts()).getOrDefault(target, 0L) > 0) {
-            to.forEachTimer(timer -> {
-                if (timer.topic().equals(target)) {
-                    StoredMessage pending = CopiedMessages.stored(timer);
-                    add.accept(pending);
-                    noteJob(pending, true);
-                }
+            to.forEachTimerOf(target, timer -> {
+                StoredMessage pending = CopiedMessages.stored(timer);
+                add.accept(pending);
+                noteJob(pending, true);
             });
         }
         for (Partition partition : to.partitions(target, PartitionView::readable)) {

@@ -58,7 +58,8 @@ final class TimerListCommand extends QueueCommand {
             if (isAll) {
                 printAll(admin.timers());
             } else {
-                FirstItems<TimerAdmin.TimedMessage> next = FirstItems.ofDelayed(admin.timers(), topic, countMax);
+                FirstItems<TimerAdmin.TimedMessage> next =
+                        FirstItems.ofDelayed(countMax, count -> DelayedScan.next(admin.timers(), topic, count));
                 print(next.items(), true, true);
                 context.reportCut("timer list", next.truncated(), "--all lists every message");
             }

@@ -84,21 +84,25 @@ public final class TimedMessages implements TimerAdmin {
     }
 
     @Override
-    public Page<TimedMessage> pending(Page.Request page) {
+    public Page<TimedMessage> pendingOf(String topic, Page.Request page) {
         Matcher cursor = CURSOR.matcher(page.after().isEmpty() ? "0-0" : page.after());
         if (!cursor.matches()) {
             throw AdminException.invalidCursor(page.after());
         }
         PendingTimers.Chunk chunk = shard.execute(outcome -> new PendingTimers(
                 shard.queues(),
+                topic,
                 Integer.parseInt(cursor.group(1)),
                 Long.parseLong(cursor.group(2)),
                 page.limit(),
                 outcome));
         List<TimedMessage> found = new ArrayList<>();
+        var record = new MessageRecord();
         for (long position : chunk.positions()) {
             boolean unused = messages.read(position, (buffer, index, length, offset) -> {
-                MessageRecord record = new MessageRecord().wrap(buffer, index, length);
+                if (!TimerKey.isFor(topic, record.wrap(buffer, index, length))) {
+                    return true;
+                }
                 TimerKey key = chunk.keyOf(record);
                 return found.add(new TimedMessage(
                         chunk.isTimer() ? new RecallHandle(shard.brokerName(), key).encode() : "",

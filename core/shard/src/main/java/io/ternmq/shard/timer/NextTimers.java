@@ -164,6 +164,9 @@ public final class NextTimers extends OutcomeCommand<NextTimers.Found> {
             complete = false;
             return true;
         }
+        if (!query.topic().isEmpty() && timers.pendingCount(query.topic()) == 0) {
+            return true;
+        }
         boolean isFull = nearest.size() >= query.countMax();
         while (level < TimerSlots.LEVELS) {
             boolean isOver = slotNumber >= TimerSlots.windowEnd(level, timers.hand())
@@ -222,7 +225,9 @@ public final class NextTimers extends OutcomeCommand<NextTimers.Found> {
                 ReadLimits.ONE,
                 TagFilter.ALL,
                 (buffer, index, length, found) -> {
-                    if (found == at && !deleted.contains(record.wrap(buffer, index, length))) {
+                    if (found == at
+                            && TimerKey.isFor(query.topic(), record.wrap(buffer, index, length))
+                            && !deleted.contains(record)) {
                         add(pending(record, TimerKey.of(record), true));
                     }
                     return true;

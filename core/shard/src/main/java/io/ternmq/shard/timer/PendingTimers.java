@@ -27,6 +27,7 @@ public final class PendingTimers extends OutcomeCommand<PendingTimers.Chunk> {
     private static final int BYTES_MAX = 1 << 20;
 
     private final QueueIndex queues;
+    private final String topic;
     private final IndexEntries entries;
     private final List<Long> positions = new ArrayList<>();
     private int step;
@@ -55,10 +56,15 @@ public final class PendingTimers extends OutcomeCommand<PendingTimers.Chunk> {
         }
     }
 
-    /** Continues after a chunk; step 0 and offset 0 start the scan. */
-    public PendingTimers(QueueIndex queues, int step, long offset, int countMax, Outcome<Chunk> outcome) {
+    /**
+     * Continues after a chunk; step 0 and offset 0 start the scan.
+     *
+     * @param topic the wanted destination, or empty. The index does not know it, so a chunk can have those of others
+     */
+    public PendingTimers(QueueIndex queues, String topic, int step, long offset, int countMax, Outcome<Chunk> outcome) {
         super(outcome);
         this.queues = queues;
+        this.topic = topic;
         this.step = step;
         this.offset = offset;
         this.entries = new IndexEntries(countMax);
@@ -79,6 +85,10 @@ public final class PendingTimers extends OutcomeCommand<PendingTimers.Chunk> {
         Topic wheel = PlaceTimer.topic(decision);
         Topic levels = Objects.requireNonNull(decision.state().topics().get(Names.SCHEDULE_TOPIC));
         Topic forward = decision.state().topics().get(Names.FORWARD_TOPIC);
+        if (step < TimerSlots.COUNT && !topic.isEmpty() && timers.pendingCount(topic) == 0) {
+            step = TimerSlots.COUNT;
+            offset = 0;
+        }
         for (; step < STEPS + (forward == null ? 0 : forward.queueCount()); step++, offset = 0) {
             int slot = TimerSlots.COUNT - 1 - step;
             int queueNo;

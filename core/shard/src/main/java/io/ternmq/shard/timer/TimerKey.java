@@ -30,6 +30,15 @@ public record TimerKey(String topic, String uniqueKey, long dueMs) {
                 MessageProperties.number(record.property(PropertyNames.TIMER_OUT_MS), 0));
     }
 
+    /**
+     * Returns whether a waiting record goes to this topic, without decoding the rest of its key.
+     *
+     * @param topic empty for any
+     */
+    public static boolean isFor(String topic, MessageRecord record) {
+        return topic.isEmpty() || topic.equals(record.property(PropertyNames.REAL_TOPIC));
+    }
+
     TimerKey due(long newDueMs) {
         return new TimerKey(topic, uniqueKey, newDueMs);
     }

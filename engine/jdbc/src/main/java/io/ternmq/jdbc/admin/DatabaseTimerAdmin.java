@@ -59,8 +59,8 @@ final class DatabaseTimerAdmin implements TimerAdmin {
     }
 
     @Override
-    public Page<TimedMessage> pending(Page.Request page) {
-        return rows.all(page).map(DatabaseTimerAdmin::view);
+    public Page<TimedMessage> pendingOf(String topic, Page.Request page) {
+        return rows.all(topic, page).map(DatabaseTimerAdmin::view);
     }
 
     private static TimedMessage view(Waiting waiting) {

@@ -79,7 +79,7 @@ record WaitingRows(AdminContext context) {
                         row -> row.getLong(1),
                         values);
         int count = keys.size() <= 1 ? keys.size() : fitting(keys);
-        List<Waiting> rows = load(keys.subList(0, count), BODY_BYTES_MAX).stream()
+        List<Waiting> rows = load(keys.subList(0, count), "", BODY_BYTES_MAX).stream()
                 .sorted(Comparator.comparingLong(Waiting::dueMs).thenComparingLong(Waiting::seq))
                 .toList();
         return new Delayed(rows, count == keys.size());
@@ -103,8 +103,10 @@ record WaitingRows(AdminContext context) {
 
     /**
      * Pages through the waiting messages in key order, with their whole bodies. Skips pending transactional messages.
+     *
+     * @param topic empty for all
      */
-    Page<Waiting> all(Page.Request page) {
+    Page<Waiting> all(String topic, Page.Request page) {
         if (!page.after().matches("\\d{0,18}")) {
             throw AdminException.invalidCursor(page.after());
         }
@@ -122,13 +124,17 @@ record WaitingRows(AdminContext context) {
         }
         boolean isLast = keys.size() == sizes.size() && sizes.size() < page.limit();
         return new Page<>(
-                load(keys, Integer.MAX_VALUE).stream()
+                load(keys, topic, Integer.MAX_VALUE).stream()
                         .filter(waiting -> waiting.half == null)
                         .toList(),
                 isLast ? null : keys.get(keys.size() - 1).toString());
     }
 
-    private List<Waiting> load(List<Long> keys, int bodyBytesMax) {
+    private List<Waiting> load(List<Long> keys, String topic, int bodyBytesMax) {
+        List<Object> values = new ArrayList<>(keys);
+        if (!topic.isEmpty()) {
+            values.add(topic);
+        }
         return keys.isEmpty()
                 ? List.of()
                 : context.sql()
@@ -136,9 +142,10 @@ record WaitingRows(AdminContext context) {
                                 "SELECT t.name, p.no, w.seq, w.id, w.sent_at, w.props, "
                                         + LogRows.truncatedBody(bodyBytesMax)
                                         + ", octet_length(w.body), w.due, w.half, w.asked" + TABLES + " WHERE "
-                                        + AdminSql.in("w.seq", keys) + " ORDER BY w.seq",
+                                        + AdminSql.in("w.seq", keys) + (topic.isEmpty() ? "" : " AND t.name = ?")
+                                        + " ORDER BY w.seq",
                                 WaitingRows::waiting,
-                                keys);
+                                values);
     }
 
     private static Waiting waiting(ResultSet row) throws SQLException {

@@ -2,7 +2,6 @@ package io.ternmq.runtime.admin;
 
 import io.ternmq.DelayedQueue;
 import io.ternmq.UnsupportedException;
-import io.ternmq.admin.AdminException;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TimerAdmin;
 import io.ternmq.admin.common.DelayedScan;
@@ -23,22 +22,7 @@ record TranslatedDelays(AdminCalls calls, Converters converters, String topic) i
 
     @Override
     public List<Entry> next(int countMax) {
-        return calls.read(admin -> {
-            TimerAdmin.Listing first = admin.timers().next(topic, "", countMax);
-            boolean isCut = !first.complete() && first.messages().size() < countMax;
-            return entries(admin, isCut ? complete(admin.timers(), first, countMax) : first);
-        });
-    }
-
-    private TimerAdmin.Listing complete(TimerAdmin timers, TimerAdmin.Listing first, int countMax) {
-        try {
-            return new TimerAdmin.Listing(DelayedScan.earliest(timers, topic, countMax), true);
-        } catch (AdminException rejection) {
-            if (rejection.isTransient()) {
-                throw rejection;
-            }
-            return first; // before version 0.5, a server scans neither several shards nor for a user without a role
-        }
+        return calls.read(admin -> entries(admin, DelayedScan.next(admin.timers(), topic, countMax)));
     }
 
     @Override

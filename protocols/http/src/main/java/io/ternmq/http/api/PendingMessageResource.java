@@ -121,8 +121,7 @@ public final class PendingMessageResource {
     }
 
     private static FirstItems<TimedJson> timed(HttpCall call, AdminAreas admin, MessageDecoding decoding) {
-        return FirstItems.ofDelayed(
-                        admin.timers(), call.get(TOPIC, ""), call.page().limit())
+        return FirstItems.ofDelayed(call.page().limit(), count -> admin.timers().next(call.get(TOPIC, ""), "", count))
                 .map(timed -> TimedJson.of(timed, decoding));
     }
 

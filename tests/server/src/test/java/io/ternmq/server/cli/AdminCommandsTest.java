@@ -130,6 +130,15 @@ class AdminCommandsTest {
         tern.succeed("pub orders --size 10 --count 6 --delay 1h --json");
         List<String> delayed =
                 tern.jsonLines().stream().map(line -> line.text("id", "")).toList();
+        tern.succeed("pub reminders --body later --delay 1h --json");
+        String reminder = tern.json().text("id", "");
+        tern.succeed("timer list reminders --all");
+        assertThat(tern.out()).contains(reminder).doesNotContain(delayed);
+        tern.succeed("timer cancel reminders " + reminder);
+        tern.succeed("timer list reminders --all --json");
+        assertThat(tern.out()).isEqualTo("[]\n");
+        tern.succeed("timer list orders --all");
+        assertThat(tern.out()).contains(delayed);
         delayed.forEach(id -> tern.succeed("timer move orders " + id + " --delay 2h"));
         tern.succeed("timer cancel orders " + String.join(" ", delayed));
         tern.succeed("timer list --json");

@@ -27,6 +27,7 @@ final class PendingMessageGrants {
             "timers.counts", PendingMessageGrants::counts,
             "timers.next", PendingMessageGrants::next,
             "timers.pending", PendingMessageGrants::pending,
+            "timers.pendingOf", PendingMessageGrants::pending,
             "timers.cancel", PendingMessageGrants::changeTimer,
             "timers.move", PendingMessageGrants::changeTimer,
             "transactions.list", call -> transactions(call, count(call.argument(0))),

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -41,13 +42,23 @@ record AllTimers(ShardCalls calls) implements TimerAdmin {
 
     @Override
     public Page<TimedMessage> pending(Page.Request page) {
+        return inTurn(page, TimerAdmin::pending); // a leader of version 0.5 knows only this operation
+    }
+
+    @Override
+    public Page<TimedMessage> pendingOf(String topic, Page.Request page) {
+        return inTurn(page, (timers, request) -> timers.pendingOf(topic, request));
+    }
+
+    private Page<TimedMessage> inTurn(
+            Page.Request page, BiFunction<TimerAdmin, Page.Request, Page<TimedMessage>> ofShard) {
         Matcher start = CURSOR.matcher(page.after().isEmpty() ? "0~" : page.after());
         int number = start.matches() ? Integer.parseInt(start.group(1)) : Integer.MAX_VALUE;
         if (number >= calls.shards().size()) {
             throw AdminException.invalidCursor(page.after());
         }
-        Page<TimedMessage> part =
-                calls.of(calls.shards().get(number)).timers().pending(new Page.Request(start.group(2), page.limit()));
+        Page<TimedMessage> part = ofShard.apply(
+                calls.of(calls.shards().get(number)).timers(), new Page.Request(start.group(2), page.limit()));
         if (part.next() != null) {
             return new Page<>(part.items(), number + "~" + part.next());
         }
