@@ -1,16 +1,19 @@
 package io.ternmq.admin;
 
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,27 @@ public final class EscapingAdmin extends ForwardingAdmin implements ServerAdmin 
             return type.getRecordComponents();
         }
     };
+
+    /** For each record, the components in which {@link #convert} may find a name. */
+    private static final ClassValue<List<Component>> WITH_NAMES = new ClassValue<>() {
+        @Override
+        protected List<Component> computeValue(Class<?> type) {
+            RecordComponent[] all = COMPONENTS.get(type);
+            return IntStream.range(0, all.length)
+                    .mapToObj(i -> new Component(i, all[i].getAccessor(), all[i].getAnnotation(Name.class)))
+                    .filter(Component::mayHaveNames)
+                    .toList();
+        }
+    };
+
+    private record Component(
+            int index, Method accessor, @Nullable Name marker) {
+        boolean mayHaveNames() {
+            Class<?> type = accessor.getReturnType();
+            boolean isFinal = Modifier.isFinal(type.getModifiers()); // also true of primitives and arrays
+            return marker != null || type.isRecord() || !isFinal;
+        }
+    }
 
     private final ServerAdmin stored;
 
@@ -96,17 +120,26 @@ public final class EscapingAdmin extends ForwardingAdmin implements ServerAdmin 
         return value instanceof Record components ? convertRecord(components, rule) : value;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static Object convertRecord(Record value, NameConversion rule) {
-        RecordComponent[] components = COMPONENTS.get(value.getClass());
-        @Nullable Object[] values = new Object[components.length];
-        boolean isChanged = false;
         try {
-            for (int i = 0; i < values.length; i++) {
-                values[i] = components[i].getAccessor().invoke(value);
-                isChanged |= replace(values, i, components[i].getAnnotation(Name.class), rule);
+            Map<Integer, @Nullable Object> changed = new HashMap<>();
+            for (Component component : WITH_NAMES.get(value.getClass())) {
+                Object before = component.accessor.invoke(value);
+                Object after = convert(before, component.marker, rule);
+                if (after != before) {
+                    changed.put(component.index, after);
+                }
             }
-            if (!isChanged) {
+            if (changed.isEmpty()) {
                 return value;
+            }
+            RecordComponent[] components = COMPONENTS.get(value.getClass());
+            @Nullable Object[] values = new Object[components.length];
+            for (int i = 0; i < values.length; i++) {
+                values[i] = changed.containsKey(i)
+                        ? changed.get(i)
+                        : components[i].getAccessor().invoke(value);
             }
             Class<?>[] types =
                     Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);

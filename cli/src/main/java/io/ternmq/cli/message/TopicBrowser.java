@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads a topic through the admin interface. It joins no consumer group, so it gets every message. */
 final class TopicBrowser implements TopicListing {
     private static final int SEARCH_BODY_BYTES_MAX = 4 << 10;
-    private static final int PAGE_COUNT_MAX = 256;
+    private static final int FOLLOWED_COUNT_MAX = 256;
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final ServerAdmin admin;
@@ -118,7 +118,7 @@ final class TopicBrowser implements TopicListing {
                 Integer.MAX_VALUE);
         Function<String, Page<MessageView>> browse = cursor -> {
             Page<MessageView> page =
-                    messages.browse(query, new Page.Request(cursor, Math.min(pageCount, PAGE_COUNT_MAX)));
+                    messages.browse(query, new Page.Request(cursor, Math.min(pageCount, Page.LIMIT_MAX)));
             if (key != null && page.items().isEmpty() && page.next() != null) {
                 onPause.run();
             }
@@ -156,7 +156,7 @@ final class TopicBrowser implements TopicListing {
         for (PartitionView partition : partitions()) {
             long offset = offsets.getOrDefault(key(partition), 0L);
             if (offset != partition.endOffset()) {
-                List<MessageView> found = pages(partition, offset, null, null, PAGE_COUNT_MAX)
+                List<MessageView> found = pages(partition, offset, null, null, FOLLOWED_COUNT_MAX)
                         .map(Page::items)
                         .filter(items -> !items.isEmpty())
                         .findFirst()

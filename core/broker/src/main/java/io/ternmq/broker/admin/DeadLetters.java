@@ -107,7 +107,7 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
         topics.forEach(topic -> shard.principal().requireBrowse(topic.name()));
         Map<String, RedriveMarks> marks = new HashMap<>();
         topics.forEach(topic -> marks.put(topic.name(), marks(topic)));
-        return messages.scan(topics, query, page.after())
+        return messages.scan(topics, query, page.after(), page.limit())
                 .page(page.limit())
                 .map(message -> view(message, Objects.requireNonNull(marks.get(message.topic()))));
     }

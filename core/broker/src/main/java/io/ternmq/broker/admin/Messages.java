@@ -58,7 +58,8 @@ public final class Messages implements MessageAdmin {
 
     @Override
     public Page<MessageView> browse(MessageQuery query, Page.Request page) {
-        return scan(List.of(browsable(query.topic())), query, page.after()).page(page.limit());
+        return scan(List.of(browsable(query.topic())), query, page.after(), page.limit())
+                .page(page.limit());
     }
 
     @Override
@@ -66,7 +67,7 @@ public final class Messages implements MessageAdmin {
         PageSize.checkCount(limit);
         Topic topic = browsable(query.topic());
         if (!cursor.isEmpty()) {
-            MergedScan<MessageView> scan = scan(List.of(topic), query, cursor);
+            MergedScan<MessageView> scan = scan(List.of(topic), query, cursor, limit);
             return new Tail(scan.take(limit), scan.cursor());
         }
         Map<Integer, Long> ends = IntStream.of(queueIds(topic, query.partition()))
@@ -81,16 +82,24 @@ public final class Messages implements MessageAdmin {
         return shard.topic(name);
     }
 
-    /** @param topics scanned together; the query's topic is ignored */
-    MergedScan<MessageView> scan(List<Topic> topics, MessageQuery query, String cursor) {
+    /**
+     * @param topics scanned together; the query's topic is ignored
+     * @param limit how many messages the caller will take
+     */
+    MergedScan<MessageView> scan(List<Topic> topics, MessageQuery query, String cursor, int limit) {
         ScanCursor start = ScanCursor.parse(cursor);
         var budget = new PartitionScan.Budget(SCAN_COUNT_MAX, SCAN_BYTES_MAX);
+        var share = PartitionScan.Share.of(
+                limit,
+                topics.stream()
+                        .mapToInt(topic -> queueIds(topic, query.partition()).length)
+                        .sum());
         List<PartitionScan> scans = new ArrayList<>();
         for (Topic topic : topics) {
             for (int queueId : queueIds(topic, query.partition())) {
                 int queueNo = topic.queueNo(queueId);
                 ScanCursor.Window window = start.remaining(queueNo, stored(queueNo, query), query);
-                scans.add(new PartitionScan(shard, queueNo, window, query, budget));
+                scans.add(new PartitionScan(shard, queueNo, window, query, budget, share));
             }
         }
         return new MergedScan<>(scans, Comparator.comparing(MessageView::stored), query.newestFirst());

@@ -13,6 +13,8 @@ import io.ternmq.log.TagFilter;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.TagHash;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +25,13 @@ final class PartitionScan implements MergedScan.Source<MessageView> {
     private static final int STEP_BYTES = 1024 * 1024;
 
     /**
-     * The maximum body size kept for a peeked message. A query buffers the next message of every partition, so the
+     * The maximum body size kept for a peeked message. A query buffers the next messages of every partition, so the
      * rest of a body is read only when the message is taken.
      */
     private static final int PEEKED_BYTES_MAX = 16 * 1024;
+
+    /** A generous estimate of the heap that one byte of stored properties takes as map entries and strings. */
+    private static final long PROPERTY_EXPANSION = 32;
 
     private final LogReader reader;
     private final QueueIndex queues;
@@ -40,8 +45,21 @@ final class PartitionScan implements MergedScan.Source<MessageView> {
     private final MessageRecord record = new MessageRecord();
     private final long begin;
     private final long end;
+    private final Share share;
+    private final Queue<MessageView> found = new ArrayDeque<>();
     private long at;
-    private @Nullable MessageView found;
+
+    /** The size of what the current step has found. */
+    private long foundBytes;
+
+    /** How much one step may find. Each read looks at the index and verifies a batch, so it should find many. */
+    record Share(int countMax, int bytesMax) {
+        /** Divides a page among its partitions. Each can always find one message. */
+        static Share of(int limit, int partitionCount) {
+            int count = Math.max(1, partitionCount);
+            return new Share(Math.max(1, limit / count), Math.max(1, STEP_BYTES / count));
+        }
+    }
 
     /** The remaining scan budget of one request, shared by all its scans. */
     static final class Budget {
@@ -63,7 +81,9 @@ final class PartitionScan implements MergedScan.Source<MessageView> {
         }
     }
 
-    PartitionScan(ShardAccess shard, int queueNo, ScanCursor.Window window, MessageQuery query, Budget budget) {
+    PartitionScan(
+            ShardAccess shard, int queueNo, ScanCursor.Window window, MessageQuery query, Budget budget, Share share) {
+        this.share = share;
         this.reader = shard.reader();
         this.queues = shard.shard().queues();
         this.scratch = shard.scratch();
@@ -82,19 +102,20 @@ final class PartitionScan implements MergedScan.Source<MessageView> {
 
     @Override
     public @Nullable MessageView peek() {
-        while (found == null && !isFinished() && !budget.isSpent()) {
+        while (found.isEmpty() && !isFinished() && !budget.isSpent()) {
+            foundBytes = 0;
             if (query.newestFirst()) {
                 stepBack();
             } else {
                 stepForward();
             }
         }
-        return found;
+        return found.peek();
     }
 
     @Override
     public boolean isFinished() {
-        return found == null && (query.newestFirst() ? at <= begin : at >= end);
+        return found.isEmpty() && (query.newestFirst() ? at <= begin : at >= end);
     }
 
     @Override
@@ -120,7 +141,7 @@ final class PartitionScan implements MergedScan.Source<MessageView> {
     /** Consumes the peeked message and returns it with as much of its body as the query requests. */
     @Override
     public MessageView take(MessageView peeked) {
-        found = null;
+        found.remove();
         MessageView whole = peeked.body().length < bodyBytes(peeked)
                 ? reader.readOne(
                         queueNo,
@@ -133,10 +154,11 @@ final class PartitionScan implements MergedScan.Source<MessageView> {
 
     @Override
     public long position() {
-        if (found == null) {
+        MessageView next = found.peek();
+        if (next == null) {
             return at;
         }
-        return query.newestFirst() ? found.offset() + 1 : found.offset();
+        return query.newestFirst() ? next.offset() + 1 : next.offset();
     }
 
     private void stepForward() {
@@ -144,17 +166,19 @@ final class PartitionScan implements MergedScan.Source<MessageView> {
         ReadResult result =
                 reader.read(queueNo, at, new ReadLimits(count, STEP_BYTES, count), tags, this::examine, scratch);
         boolean isStuck = result.end() == ReadResult.End.BEFORE_MIN || result.nextOffset() <= at;
-        budget.spend(Math.max(1, Math.min(count, result.nextOffset() - at)), found == null ? result.bytes() : 0);
+        budget.spend(Math.max(1, Math.min(count, result.nextOffset() - at)), found.isEmpty() ? result.bytes() : 0);
         at = isStuck ? at + 1 : Math.min(end, result.nextOffset());
     }
 
-    /** Examines one record. Returns false, which stops the read, if an earlier record has already matched. */
+    /** Examines one record. Returns false, which stops the read, once the step has found its share. */
     private boolean examine(DirectBuffer buffer, int index, int length, long offset) {
-        if (found != null || offset >= end) {
+        if (found.size() >= share.countMax || foundBytes >= share.bytesMax || offset >= end) {
             return false;
         }
         if (access.mayRead(record.wrap(buffer, index, length)) && filter.test(record)) {
-            found = MessageViews.of(record, Math.min(query.bodyBytesMax(), PEEKED_BYTES_MAX), access);
+            MessageView view = MessageViews.of(record, Math.min(query.bodyBytesMax(), PEEKED_BYTES_MAX), access);
+            found.add(view);
+            foundBytes += view.body().length + PROPERTY_EXPANSION * record.propertiesLength();
         }
         return true;
     }
@@ -176,6 +200,6 @@ final class PartitionScan implements MergedScan.Source<MessageView> {
                 tags,
                 (buffer, index, length, offset) -> offset == at && examine(buffer, index, length, offset),
                 scratch);
-        budget.spend(1, found == null ? result.bytes() : 0);
+        budget.spend(1, found.isEmpty() ? result.bytes() : 0);
     }
 }

@@ -5,7 +5,9 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +21,9 @@ final class RecordShape {
 
     final String name;
     final List<String> names;
-    final List<Type> types;
+    private final Map<String, Integer> indexes = new HashMap<>();
+    private final List<Type> types;
+    private final List<DeclaredType> typesWithoutArguments;
     private final List<Method> accessors;
     private final Constructor<?> constructor;
 
@@ -28,6 +32,8 @@ final class RecordShape {
         name = WireNames.of(type);
         names = components.stream().map(WireNames::of).toList();
         types = components.stream().map(RecordComponent::getGenericType).toList();
+        typesWithoutArguments = resolve(new DeclaredType(type, List.of()));
+        names.forEach(component -> indexes.putIfAbsent(component, names.indexOf(component)));
         accessors = components.stream().map(RecordComponent::getAccessor).toList();
         accessors.forEach(accessor -> accessor.setAccessible(true));
         try {
@@ -41,6 +47,23 @@ final class RecordShape {
 
     static RecordShape of(Class<?> type) {
         return SHAPES.get(type);
+    }
+
+    /** Returns -1 if the record has no such component. */
+    int indexOf(String component) {
+        Integer index = indexes.get(component);
+        return index == null ? -1 : index;
+    }
+
+    /** Returns the types of the components, given the record's type arguments. */
+    List<DeclaredType> types(List<DeclaredType> arguments) {
+        return arguments.isEmpty()
+                ? typesWithoutArguments
+                : resolve(new DeclaredType(constructor.getDeclaringClass(), arguments));
+    }
+
+    private List<DeclaredType> resolve(DeclaredType record) {
+        return types.stream().map(record::member).toList();
     }
 
     @Nullable

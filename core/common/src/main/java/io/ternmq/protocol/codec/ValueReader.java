@@ -26,6 +26,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 final class ValueReader {
+    private static final ClassValue<Class<?>> BOXES = new ClassValue<>() {
+        @Override
+        protected Class<?> computeValue(Class<?> primitive) {
+            return MethodType.methodType(primitive).wrap().returnType();
+        }
+    };
 
     private final byte[] input;
     private final int valuesMax;
@@ -63,7 +69,7 @@ final class ValueReader {
             case RecordCodec.FALSE, RecordCodec.TRUE -> tag == RecordCodec.TRUE;
             case RecordCodec.INTEGER -> integer(number(), raw);
             case RecordCodec.DOUBLE -> decimal(Double.longBitsToDouble(number()), raw);
-            case RecordCodec.STRING -> text(new String(bytes(), StandardCharsets.UTF_8), raw);
+            case RecordCodec.STRING -> text(string(), raw);
             case RecordCodec.BYTES -> binary(bytes(), raw);
             case RecordCodec.LIST -> list(type, depth + 1);
             case RecordCodec.MAP -> map(type, depth + 1);
@@ -77,7 +83,7 @@ final class ValueReader {
     }
 
     private static Class<?> boxed(Class<?> raw) {
-        return raw.isPrimitive() ? MethodType.methodType(raw).wrap().returnType() : raw;
+        return raw.isPrimitive() ? BOXES.get(raw) : raw;
     }
 
     private static @Nullable Object absent(Class<?> raw) {
@@ -139,7 +145,7 @@ final class ValueReader {
         }
         try {
             if (raw == Instant.class) {
-                return Instant.parse(value);
+                return IsoInstants.parse(value);
             }
             return raw == Duration.class ? Duration.parse(value) : value;
         } catch (DateTimeException e) {
@@ -203,13 +209,13 @@ final class ValueReader {
         }
         boolean sharesArguments =
                 raw.getTypeParameters().length == declared.arguments().size();
-        var type = new DeclaredType(raw, sharesArguments ? declared.arguments() : List.of());
         RecordShape shape = RecordShape.of(raw);
+        List<DeclaredType> types = shape.types(sharesArguments ? declared.arguments() : List.of());
         @Nullable Object[] values = new Object[shape.names.size()];
         boolean[] isPresent = new boolean[values.length];
         for (int i = count(); i > 0; i--) {
-            int index = shape.names.indexOf(name());
-            Object value = read(index < 0 ? DeclaredType.ANY : type.member(shape.types.get(index)), depth);
+            int index = shape.indexOf(name());
+            Object value = read(index < 0 ? DeclaredType.ANY : types.get(index), depth);
             if (index >= 0) {
                 values[index] = value;
                 isPresent[index] = true;
@@ -217,7 +223,7 @@ final class ValueReader {
         }
         for (int i = 0; i < values.length; i++) {
             if (!isPresent[i]) {
-                values[i] = missing(type.member(shape.types.get(i)).raw());
+                values[i] = missing(types.get(i).raw());
             }
         }
         return shape.create(values);
@@ -239,13 +245,19 @@ final class ValueReader {
     private String name() {
         long index = number();
         if (index == -1) {
-            names.add(new String(bytes(), StandardCharsets.UTF_8));
+            names.add(string());
             return names.get(names.size() - 1);
         }
         if (index < 0 || index >= names.size()) {
             throw malformed("name " + index, "one of " + names.size() + " earlier names");
         }
         return names.get((int) index);
+    }
+
+    private String string() {
+        int count = count();
+        position += count;
+        return new String(input, position - count, count, StandardCharsets.UTF_8);
     }
 
     private byte[] bytes() {

@@ -82,7 +82,9 @@ final class ValueWriter {
     private static @Nullable Object simplify(@Nullable Object value) {
         if (value instanceof Enum<?> constant) {
             return WireNames.of(constant);
-        } else if (value instanceof Instant || value instanceof Duration) {
+        } else if (value instanceof Instant instant) {
+            return IsoInstants.format(instant);
+        } else if (value instanceof Duration) {
             return value.toString();
         } else if (value instanceof Optional<?> optional) {
             return simplify(optional.orElse(null));
@@ -132,9 +134,10 @@ final class ValueWriter {
     }
 
     private void name(String name) {
-        Integer index = names.putIfAbsent(name, names.size());
+        Integer index = names.get(name);
         number(index == null ? -1 : index);
         if (index == null) {
+            names.put(name, names.size());
             bytes(name.getBytes(StandardCharsets.UTF_8));
         }
     }
