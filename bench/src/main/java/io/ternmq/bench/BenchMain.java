@@ -5,6 +5,7 @@ import io.ternmq.bench.compare.AgeingBench;
 import io.ternmq.bench.compare.BackupBench;
 import io.ternmq.bench.compare.ClientsBench;
 import io.ternmq.bench.compare.ClusterBench;
+import io.ternmq.bench.compare.CommandLineBench;
 import io.ternmq.bench.compare.CompactionBench;
 import io.ternmq.bench.compare.ComparisonBench;
 import io.ternmq.bench.compare.EventsBench;
@@ -56,7 +57,7 @@ import java.util.List;
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "performance, regression, compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, transactions, transactions-load, compaction, ageing, ordered, ordered-load, keys, keys-load, mqtt, isolation, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, outbox, outbox-backlog, cost, queues, restart, footprint, test-server, backup, standby, many-queues, timers, timer-load";
+            "performance, regression, compare, cluster, growth, growth-load, node, clients, access, kafka, kafka-tools, events, events-load, transactions, transactions-load, compaction, ageing, ordered, ordered-load, keys, keys-load, mqtt, isolation, throughput, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, shards, jdbc, jdbc-soak, outbox, outbox-backlog, cost, queues, restart, footprint, test-server, command-line, backup, standby, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 
@@ -125,6 +126,7 @@ public final class BenchMain {
             case "outbox-backlog" -> new OutboxBacklog(options, System.out).run();
             case "cost" -> new CostBench(options, System.out).run();
             case "queues" -> new QueuesBench(options, System.out).run();
+            case "command-line" -> new CommandLineBench(options, System.out).run();
             case "backup" -> new BackupBench(options, System.out).run();
             case "standby" -> new StandbyBench(options, System.out).run();
             case "restart" -> new RestartBench(options, System.out).run();
