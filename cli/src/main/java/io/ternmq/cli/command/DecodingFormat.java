@@ -52,7 +52,7 @@ public final class DecodingFormat implements AutoCloseable {
     }
 
     private DecodedRecord decodeKey(MessageView message) {
-        byte[] key = BinaryFields.of(message.properties()).key();
+        byte[] key = BinaryFields.keyOf(message.properties());
         return key == null ? DecodedRecord.PLAIN : decode(key);
     }
 

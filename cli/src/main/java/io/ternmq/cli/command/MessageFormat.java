@@ -8,10 +8,10 @@ import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.cli.terminal.Fields;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.engine.BinaryProperties;
+import io.ternmq.protocol.codec.IsoInstants;
 import io.ternmq.protocol.message.BinaryFields;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -25,6 +25,9 @@ import java.util.regex.Pattern;
 public final class MessageFormat {
 
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
+
+    /** The usual length of a line without its body. */
+    private static final int FIELDS_CHARS = 96;
 
     private MessageFormat() {}
 
@@ -127,11 +130,11 @@ public final class MessageFormat {
     }
 
     static String line(MessageView message, boolean hex, DecodedRecord decodedKey, DecodedRecord decodedBody) {
-        var line = new StringBuilder();
+        var line = new StringBuilder(FIELDS_CHARS + message.body().length);
         line.append(NumberedPartition.numberOf(message) < 0 ? message.partition() : NumberedPartition.numberOf(message))
                 .append('/')
                 .append(message.offset());
-        line.append("  ").append(message.stored());
+        line.append("  ").append(IsoInstants.format(message.stored()));
         line.append("  ").append(message.id());
         if (!tag(message).isEmpty()) {
             line.append("  tag=").append(field(tag(message)));
@@ -176,22 +179,36 @@ public final class MessageFormat {
 
     /** Returns a body as text if it is printable, and otherwise in hex. */
     public static String body(byte[] bytes, boolean hex) {
+        if (!hex && isPrintableAscii(bytes)) {
+            return new String(bytes, StandardCharsets.ISO_8859_1);
+        }
         Optional<String> body = hex ? Optional.empty() : text(bytes).filter(MessageFormat::isPrintable);
         return body.orElseGet(() -> "0x" + HexFormat.of().formatHex(bytes));
     }
 
-    private static Optional<String> text(byte[] body) {
-        try {
-            return Optional.of(StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(body))
-                    .toString());
-        } catch (CharacterCodingException binary) {
-            return Optional.empty();
+    private static boolean isPrintableAscii(byte[] bytes) {
+        for (byte each : bytes) {
+            if (each < ' ' || each > '~') {
+                return false;
+            }
         }
+        return true;
+    }
+
+    private static Optional<String> text(byte[] body) {
+        // Decoding replaces malformed bytes, so they do not come back.
+        String text = new String(body, StandardCharsets.UTF_8);
+        boolean isValid = text.indexOf('\uFFFD') < 0 || Arrays.equals(text.getBytes(StandardCharsets.UTF_8), body);
+        return isValid ? Optional.of(text) : Optional.empty();
     }
 
     private static boolean isPrintable(String text) {
-        return text.codePoints().noneMatch(c -> Character.isISOControl(c) && c != '\t' && c != '\n' && c != '\r');
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (Character.isISOControl(c) && c != '\t' && c != '\n' && c != '\r') {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -10,12 +10,14 @@ import io.ternmq.QueueSelectors;
 import io.ternmq.TernMQ;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.NameEscaping;
+import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.client.lease.RetryDelayLevels;
 import io.ternmq.engine.BinaryProperties;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.RawSendResult;
 import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.ReservedProperties;
 import io.ternmq.protocol.send.JobRequest;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.runtime.message.Awaiting;
@@ -41,7 +43,8 @@ final class ApiSender implements PipelinedSender.Transport {
             Integer.toString(Integer.MAX_VALUE));
 
     private final EngineProducer producer;
-    private final String topic;
+    private final Message empty;
+    private final boolean takesBatches;
     private final boolean isDatabase;
 
     /** @throws io.ternmq.TernMQException if the topic does not exist and cannot be auto-created, or is not writable */
@@ -52,7 +55,8 @@ final class ApiSender implements PipelinedSender.Transport {
         // The command repeats a send itself, after it has looked for the message.
         ProducerBuilder builder = queue.producer().attempts(1).timeout(timeout);
         this.producer = (EngineProducer) (isDatabase ? builder : builder.selector(byKeyOrFromFirst())).open();
-        this.topic = topic;
+        this.empty = Message.to(topic);
+        this.takesBatches = !isDatabase && !NameEscaping.isReserved(NameEscaping.escape(topic));
         this.isDatabase = isDatabase;
     }
 
@@ -77,7 +81,32 @@ final class ApiSender implements PipelinedSender.Transport {
 
     @Override
     public CompletableFuture<RawSendResult> send(String id, Map<String, String> properties, byte[] body) {
-        Message message = Message.to(topic).body(body);
+        return producer.sendAlone(outgoing(id, properties, body));
+    }
+
+    /** A server takes neither delays, priorities nor the messages of system topics in a batch. */
+    @Override
+    public boolean canShare(Map<String, String> properties) {
+        for (String name : properties.keySet()) {
+            if (name.equals(PropertyNames.PRIORITY)
+                    || (ReservedProperties.contains(name) && !ReservedProperties.isContent(name))) {
+                return false;
+            }
+        }
+        return takesBatches;
+    }
+
+    @Override
+    public CompletableFuture<RawSendResult> sendShared(String id, Map<String, String> properties, byte[] body) {
+        return producer.sendShared(outgoing(id, properties, body))
+                .thenApply(receipt -> new RawSendResult(receipt, "", NumberedPartition.UNKNOWN));
+    }
+
+    private OutgoingMessage outgoing(String id, Map<String, String> properties, byte[] body) {
+        Message message = empty.body(body);
+        if (properties.isEmpty()) {
+            return new OutgoingMessage(id, message, body);
+        }
         Map<String, String> unchecked = new LinkedHashMap<>();
         for (Map.Entry<String, String> each : properties.entrySet()) {
             if ((isDatabase && !each.getKey().equals(PropertyNames.EXPIRES_AT_MS))
@@ -89,7 +118,7 @@ final class ApiSender implements PipelinedSender.Transport {
         }
         Map<String, String> checked = new HashMap<>(properties);
         checked.keySet().removeAll(unchecked.keySet());
-        return producer.sendAlone(new OutgoingMessage(id, BinaryProperties.restore(message, checked), body, unchecked));
+        return new OutgoingMessage(id, BinaryProperties.restore(message, checked), body, unchecked);
     }
 
     static JobResult sendJob(

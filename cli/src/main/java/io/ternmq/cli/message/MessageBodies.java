@@ -2,7 +2,6 @@ package io.ternmq.cli.message;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.admin.text.TextFile;
-import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -69,49 +68,71 @@ interface MessageBodies extends AutoCloseable {
          */
         private static final Pattern UNMARKED_UTF_16 = Pattern.compile("\\x00?(?:[\\t\\r -~]\\x00){2,}+");
 
+        private static final int BUFFER_BYTES = 64 * 1024;
+
         private final InputStream in;
         private final int bytesMax;
+        private final byte[] buffer = new byte[BUFFER_BYTES];
+        private int at;
+        private int end;
         private long lineCount;
 
         private Lines(InputStream in, int bytesMax) {
-            this.in = new BufferedInputStream(in);
+            this.in = in;
             this.bytesMax = bytesMax;
         }
 
         /** @throws InvalidRequestException when a line is longer than a body may be */
         @Override
         public byte @Nullable [] next() throws IOException {
-            var line = new ByteArrayOutputStream();
-            int next = in.read();
-            while (next >= 0) {
-                if (next == '\n') {
-                    lineCount++;
-                    byte[] body = checked(withoutMark(withoutReturn(line.toByteArray())));
-                    if (body.length > 0) {
-                        return body;
-                    }
-                    line.reset();
-                } else {
-                    add(line, next);
+            while (true) {
+                lineCount++;
+                byte[] line = upToLineFeed();
+                boolean isLast = at == end;
+                at += isLast ? 0 : 1;
+                byte[] body = checked(withoutMark(isLast ? line : withoutReturn(line)));
+                if (body.length > 0 || isLast) {
+                    return body.length > 0 ? body : null;
                 }
-                next = in.read();
             }
-            lineCount++;
-            byte[] last = checked(withoutMark(line.toByteArray()));
-            return last.length == 0 ? null : last;
+        }
+
+        /** Reads until the next byte is a line feed, or the input has ended and the buffer is empty. */
+        private byte[] upToLineFeed() throws IOException {
+            byte[] part = bufferedPart();
+            if (at < end) {
+                return part;
+            }
+            var line = new ByteArrayOutputStream();
+            line.writeBytes(part);
+            while (at == end && fill()) {
+                line.writeBytes(bufferedPart());
+                if (line.size() - 1 > bytesMax) { // allows one extra byte for a CR after the longest line
+                    throw tooLong();
+                }
+            }
+            return line.toByteArray();
+        }
+
+        private byte[] bufferedPart() {
+            int from = at;
+            int to = from;
+            while (to < end && buffer[to] != '\n') {
+                to++;
+            }
+            at = to;
+            return Arrays.copyOfRange(buffer, from, to);
+        }
+
+        private boolean fill() throws IOException {
+            at = 0;
+            end = Math.max(0, in.read(buffer));
+            return end > 0;
         }
 
         @Override
         public long lineNumber() {
             return lineCount;
-        }
-
-        private void add(ByteArrayOutputStream line, int next) {
-            if (line.size() > bytesMax) { // allows one extra byte for a CR after the longest line
-                lineCount++;
-                throw tooLong();
-            }
-            line.write(next);
         }
 
         /**
@@ -152,7 +173,7 @@ interface MessageBodies extends AutoCloseable {
 
         @Override
         public boolean isIdle() throws IOException {
-            return in.available() == 0;
+            return at == end && in.available() == 0;
         }
 
         @Override

@@ -7,7 +7,6 @@ import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.OutputReader;
 import io.ternmq.cli.terminal.StopSignal;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -128,22 +127,44 @@ final class MessagePrinter {
         for (Optional<Duration> next = nextWait(); next.isPresent(); next = nextWait()) {
             List<M> messages = source.apply(next.get());
             if (messages != null) {
-                printTogether(messages.stream().limit(remainingCount()).iterator(), format);
+                int unused = printAtMost(WRITE_CHARS, messages, format);
             }
         }
     }
 
-    private <M> void printTogether(Iterator<M> messages, Function<M, String> format) {
-        boolean isRead = true;
-        while (isRead && messages.hasNext()) {
+    /**
+     * Prints a group's messages, and returns how many of them count as consumed. In a pipe, each has a write of its
+     * own, because the next program may read more than it uses.
+     */
+    synchronized <M> int printConsumed(List<M> messages, Function<M, String> format) {
+        return printAtMost(isPiped() ? 0 : WRITE_CHARS, messages, format);
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    boolean isPiped() {
+        return context.console().reader() != OutputReader.IMMEDIATE;
+    }
+
+    /**
+     * Returns how many messages were printed and read.
+     *
+     * @param writeChars a write takes no further message once it has this length
+     */
+    private <M> int printAtMost(int writeChars, List<M> messages, Function<M, String> format) {
+        int end = (int) Math.min(messages.size(), remainingCount());
+        int readCount = 0;
+        while (readCount < end) {
             var lines = new StringJoiner(System.lineSeparator());
-            int messageCount = 0;
-            while (messages.hasNext() && lines.length() < WRITE_CHARS) {
-                lines.add(format.apply(messages.next()));
-                messageCount++;
+            int next = readCount;
+            do {
+                lines.add(format.apply(messages.get(next++)));
+            } while (next < end && lines.length() < writeChars);
+            if (!print(lines.toString(), next - readCount)) {
+                break;
             }
-            isRead = print(lines.toString(), messageCount);
+            readCount = next;
         }
+        return readCount;
     }
 
     private synchronized long remainingCount() {

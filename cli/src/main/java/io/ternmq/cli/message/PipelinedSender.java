@@ -18,8 +18,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +35,14 @@ import java.util.function.Function;
  */
 final class PipelinedSender {
 
-    private static final int IN_FLIGHT_MAX = 256;
+    private static final int WINDOW_MIN = 256;
+    private static final int WINDOW_MAX = 8_192;
+
+    /**
+     * Each shared send that ends within this time widens the window, and any other narrows it. A wide window on a slow
+     * or throttled connection would make sends time out.
+     */
+    private static final long PROMPT_NS = 250_000_000;
 
     /** Well below a server's limit for sends in flight, because a message that is rejected as busy is overtaken. */
     private static final long IN_FLIGHT_BYTES_MAX = 4 << 20;
@@ -46,13 +53,14 @@ final class PipelinedSender {
 
     private final CommandContext context;
     private final Transport transport;
-    private final Function<String, Optional<RawSendResult>> lookup;
+    private final Function<List<String>, Map<String, RawSendResult>> lookup;
     private final MessageIds ids;
     private final Options options;
     private final ProgressLine progress;
     private final OutageReporter outageReporter;
     private final Queue<InFlight> inFlight = new ArrayDeque<>();
     private final long startNs;
+    private int window = WINDOW_MIN;
     private long sentCount;
     private long inFlightBytes;
 
@@ -67,44 +75,68 @@ final class PipelinedSender {
     interface Transport {
         /** @param properties under their wire names, without the id */
         CompletableFuture<RawSendResult> send(String id, Map<String, String> properties, byte[] body);
+
+        /** Returns whether {@link #sendShared} is any faster for a message with these properties. */
+        default boolean canShare(Map<String, String> properties) {
+            return false;
+        }
+
+        /** Sends a message in one request with others. The result may have nothing but the receipt. */
+        default CompletableFuture<RawSendResult> sendShared(String id, Map<String, String> properties, byte[] body) {
+            return send(id, properties, body);
+        }
     }
 
     private final class InFlight {
         final String id;
         final Map<String, String> properties;
         final byte[] body;
+        final long bytes;
+        final boolean isShared;
+        final long beganNs = context.nanoClock().nanoTime();
         CompletableFuture<RawSendResult> attempt;
 
         /** Whether an attempt has ended without an outcome. */
         boolean mayBeStored;
 
         InFlight(Map<String, String> withId, byte[] body) {
-            this.properties = new LinkedHashMap<>(withId);
-            this.id = Objects.requireNonNullElseGet(properties.remove(PropertyNames.UNIQUE_KEY), ids::next);
+            String givenId = withId.get(PropertyNames.UNIQUE_KEY);
+            this.id = givenId == null ? ids.next() : givenId;
+            this.properties = givenId == null ? withId : new LinkedHashMap<>(withId);
+            if (givenId != null) {
+                properties.remove(PropertyNames.UNIQUE_KEY);
+            }
             this.body = body;
-            this.attempt = transport.send(id, properties, body);
+            this.bytes = body.length + length(properties);
+            boolean isShown = options.json() || sentCount + inFlight.size() < SHOWN_MAX;
+            this.isShared = !isShown && transport.canShare(properties);
+            this.attempt = send();
         }
 
-        /** Sends the message again, unless a lookup shows that an earlier attempt did store it. */
-        void retry() {
+        CompletableFuture<RawSendResult> send() {
+            return isShared ? transport.sendShared(id, properties, body) : transport.send(id, properties, body);
+        }
+
+        void noteLastAttempt() {
             mayBeStored |= attempt.handle((sent, failure) ->
                             failure == null || Awaiting.cause(failure) instanceof OutcomeUnknownException)
                     .getNow(true);
-            try {
-                attempt = (mayBeStored ? lookup.apply(id) : Optional.<RawSendResult>empty())
-                        .map(CompletableFuture::completedFuture)
-                        .orElseGet(() -> transport.send(id, properties, body));
-            } catch (TernMQException | AdminException failure) {
-                attempt = CompletableFuture.failedFuture(failure);
-            }
         }
     }
 
-    /** @param lookup finds a stored message by its id */
+    private static long length(Map<String, String> properties) {
+        long chars = 0;
+        for (Map.Entry<String, String> property : properties.entrySet()) {
+            chars += (long) property.getKey().length() + property.getValue().length();
+        }
+        return chars;
+    }
+
+    /** @param lookup returns the stored messages among those with these ids */
     PipelinedSender(
             CommandContext context,
             Transport transport,
-            Function<String, Optional<RawSendResult>> lookup,
+            Function<List<String>, Map<String, RawSendResult>> lookup,
             Options options) {
         this.context = context;
         this.transport = transport;
@@ -124,9 +156,10 @@ final class PipelinedSender {
 
     /** @throws TernMQException if a message passed to a previous call was rejected */
     void send(Map<String, String> properties, byte[] body) {
-        inFlight.add(new InFlight(properties, body));
-        inFlightBytes += body.length;
-        while (inFlight.size() >= IN_FLIGHT_MAX || inFlightBytes >= IN_FLIGHT_BYTES_MAX || isOldestDone()) {
+        var message = new InFlight(properties, body);
+        inFlight.add(message);
+        inFlightBytes += message.bytes;
+        while (inFlight.size() >= window || inFlightBytes >= IN_FLIGHT_BYTES_MAX || isOldestDone()) {
             awaitOldest();
         }
     }
@@ -156,20 +189,46 @@ final class PipelinedSender {
 
     private void awaitOldest() {
         InFlight oldest = inFlight.remove();
-        inFlightBytes -= oldest.body.length;
+        inFlightBytes -= oldest.bytes;
         Optional<RawSendResult> stored = outcome(oldest);
         if (stored.isEmpty()) {
             while (stored.isEmpty()) {
                 LockSupport.parkNanos(RETRY_INTERVAL_NS);
-                oldest.retry();
+                retry(List.of(oldest));
                 stored = outcome(oldest);
             }
             outageReporter.onSuccess();
-            inFlight.stream()
+            retry(inFlight.stream()
                     .filter(later -> later.attempt.isCompletedExceptionally())
-                    .forEach(InFlight::retry);
+                    .toList());
         }
+        boolean isPrompt = oldest.isShared && context.nanoClock().nanoTime() - oldest.beganNs < PROMPT_NS;
+        window = isPrompt ? Math.min(WINDOW_MAX, window + 1) : Math.max(WINDOW_MIN, window - 1);
         report(stored.get());
+    }
+
+    /** Sends the messages again, except those for which a lookup shows that an earlier attempt did store them. */
+    private void retry(List<InFlight> messages) {
+        messages.forEach(InFlight::noteLastAttempt);
+        List<String> doubtful = messages.stream()
+                .filter(message -> message.mayBeStored)
+                .map(message -> message.id)
+                .toList();
+        Map<String, RawSendResult> found;
+        try {
+            found = doubtful.isEmpty() ? Map.of() : lookup.apply(doubtful);
+        } catch (TernMQException | AdminException failure) {
+            messages.forEach(message -> message.attempt = CompletableFuture.failedFuture(failure));
+            return;
+        }
+        for (InFlight message : messages) {
+            RawSendResult stored = message.mayBeStored ? found.get(message.id) : null;
+            try {
+                message.attempt = stored == null ? message.send() : CompletableFuture.completedFuture(stored);
+            } catch (TernMQException | AdminException failure) {
+                message.attempt = CompletableFuture.failedFuture(failure);
+            }
+        }
     }
 
     /** Returns empty if the send should be retried. */

@@ -29,6 +29,7 @@ import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.protocol.send.JobRequest;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -200,18 +201,22 @@ final class PubCommand extends QueueCommand {
         }
     }
 
-    private Optional<RawSendResult> findStored(String messageId) {
-        return server.administerPartly(
-                context,
-                admin -> AdminException.ifFound(() -> admin.messages().get(topic, messageId))
-                        .map(stored -> {
+    private Map<String, RawSendResult> findStored(List<String> messageIds) {
+        return server.administerPartly(context, admin -> {
+            Map<String, RawSendResult> found = new HashMap<>();
+            for (String messageId : messageIds) {
+                AdminException.ifFound(() -> admin.messages().get(topic, messageId))
+                        .ifPresent(stored -> {
                             var partition =
                                     new Partition(topic, Lookups.broker(admin, stored.broker()), stored.partition());
-                            return new RawSendResult(
-                                    new SendReceipt(messageId, partition, stored.offset(), Optional.empty()),
-                                    stored.offsetId(),
-                                    NumberedPartition.numberOf(stored));
-                        }));
+                            var receipt = new SendReceipt(messageId, partition, stored.offset(), Optional.empty());
+                            found.put(
+                                    messageId,
+                                    new RawSendResult(receipt, stored.offsetId(), NumberedPartition.numberOf(stored)));
+                        });
+            }
+            return found;
+        });
     }
 
     private int publishWithMqtt() throws IOException {

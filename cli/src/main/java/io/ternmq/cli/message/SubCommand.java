@@ -77,8 +77,12 @@ final class SubCommand extends QueueCommand {
     private static final Duration FOREVER = Duration.ofDays(3_650);
     private static final Duration WAIT_MIN = Duration.ofMillis(1);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
-    private static final int BATCH_MAX = 32;
+    private static final int BATCH_MIN = 32;
+    private static final int BATCH_MAX = 1_000;
     private static final int READ_COUNT_MAX = 256;
+
+    /** A consumer holds a batch of each partition. Together they must fit into the command's small heap. */
+    private static final int BATCHED_COUNT_MAX = 4_096;
 
     /** A leased message is redelivered if the next program in the pipe has not read it within this time. */
     private static final Duration LEASE = Duration.ofMinutes(5);
@@ -225,15 +229,14 @@ final class SubCommand extends QueueCommand {
             throws InterruptedException {
         var views = new ReceivedViews(queue.admin());
         // A dead letter reports its original partition, so the consumer cannot commit part of a batch of them.
-        int batchMax = NameEscaping.isReserved(NameEscaping.escape(topic)) ? 1 : BATCH_MAX;
+        int batchMax = NameEscaping.isReserved(NameEscaping.escape(topic)) ? 1 : batchMax(queue, printer);
 
         synchronized (printer) { // nothing is consumed before the first offsets are committed
             Subscription unused = queue.consumer(name)
                     .onBatch(topic, filter, batchMax, batch -> {
-                        for (int i = 0; i < batch.size(); i++) {
-                            if (!printer.print(format(views.of(batch.get(i))))) {
-                                throw new HandlerStoppedException(i);
-                            }
+                        int count = printer.printConsumed(batch, message -> format(views.of(message)));
+                        if (count < batch.size()) {
+                            throw new HandlerStoppedException(count);
                         }
                     })
                     .allocate(AllocationStrategies.average())
@@ -245,6 +248,15 @@ final class SubCommand extends QueueCommand {
             }
         }
         printer.awaitEnd();
+    }
+
+    /** A batch for a pipe is small, because a rebalance waits until the next program has read it. */
+    private int batchMax(TernMQ queue, MessagePrinter printer) {
+        int partitionCount = await(EngineMQ.engineOf(queue).readable(NameEscaping.escape(topic)))
+                .size();
+        return printer.isPiped() || partitionCount == 0
+                ? BATCH_MIN
+                : Math.max(BATCH_MIN, Math.min(BATCH_MAX, BATCHED_COUNT_MAX / partitionCount));
     }
 
     /** Gives a new group its lag even if the command consumes nothing. The consumer does that only for LATEST. */

@@ -54,6 +54,23 @@ class MessageBodiesTest {
                 .hasMessage("line 3: too long for a message (expected: at most 8 bytes)");
     }
 
+    @Test
+    void aLineMayBeSplitAnywhereBetweenReads() throws IOException {
+        var input = new ByteArrayInputStream("12345678\r\n\nb\nc".getBytes(ISO_8859_1)) {
+            @Override
+            public synchronized int read(byte[] buffer, int offset, int length) {
+                return super.read(buffer, offset, 1);
+            }
+        };
+        MessageBodies bodies = MessageBodies.lines(input, BYTES_MAX);
+
+        assertThat(bodies.next()).asString(ISO_8859_1).isEqualTo("12345678");
+        assertThat(bodies.next()).asString(ISO_8859_1).isEqualTo("b");
+        assertThat(bodies.lineNumber()).isEqualTo(3);
+        assertThat(bodies.next()).asString(ISO_8859_1).isEqualTo("c");
+        assertThat(bodies.next()).isNull();
+    }
+
     private static List<String> lines(String input) throws IOException {
         List<String> lines = new ArrayList<>();
         try (MessageBodies bodies =

@@ -70,6 +70,21 @@ class MessagePrinterTest {
     }
 
     @Test
+    void aGroupsMessagesShareWritesExceptInAPipe() {
+        List<String> batch = List.of("first", "second", "third");
+        var file = new StringWriter();
+        var pipe = new StringWriter();
+        try (var signal = new StopSignal()) {
+            assertThat(printer(file, OutputReader.IMMEDIATE, signal, 2).printConsumed(batch, line -> line))
+                    .isEqualTo(2);
+            assertThat(printer(pipe, new QuickReader(pipe, true), signal, 0).printConsumed(batch, line -> line))
+                    .isEqualTo(1);
+        }
+        assertThat(file.toString().lines()).containsExactly("first", "second");
+        assertThat(pipe.toString().lines()).containsExactly("first");
+    }
+
+    @Test
     void unconsumedMessagesEndWhenTheReaderExits() {
         var out = new StringWriter();
         try (var signal = new StopSignal()) {

@@ -53,7 +53,55 @@ class PipelinedSenderTest {
         assertThat(lookups).isEmpty();
     }
 
-    private void send(TernMQException firstFailure, boolean isFound) {
+    @Test
+    void afterAnOutageOnlyTheMissingSharedSendsAreRepeatedInOrder() {
+        List<CompletableFuture<RawSendResult>> open = new ArrayList<>();
+        List<String> repeated = new ArrayList<>();
+        List<List<String>> searches = new ArrayList<>();
+        var transport = new PipelinedSender.Transport() {
+            @Override
+            public CompletableFuture<RawSendResult> send(String id, Map<String, String> properties, byte[] body) {
+                return CompletableFuture.completedFuture(stored(id));
+            }
+
+            @Override
+            public boolean canShare(Map<String, String> properties) {
+                return true;
+            }
+
+            @Override
+            public CompletableFuture<RawSendResult> sendShared(String id, Map<String, String> properties, byte[] body) {
+                if (attempts.contains(id)) {
+                    repeated.add(id);
+                    return send(id, properties, body);
+                }
+                attempts.add(id);
+                open.add(new CompletableFuture<>());
+                return open.get(open.size() - 1);
+            }
+        };
+        var sender = new PipelinedSender(
+                context(),
+                transport,
+                ids -> {
+                    searches.add(ids);
+                    return Map.of(attempts.get(0), stored(attempts.get(0)), attempts.get(1), stored(attempts.get(1)));
+                },
+                new PipelinedSender.Options(PATIENCE, PATIENCE, PATIENCE, false));
+
+        for (int i = 0; i < 100; i++) {
+            sender.send(Map.of(), new byte[1]);
+        }
+        open.forEach(attempt -> attempt.completeExceptionally(new OutcomeUnknownException("no response")));
+        sender.finish();
+
+        assertThat(attempts).hasSize(80);
+        assertThat(searches).containsExactly(attempts.subList(0, 1), attempts.subList(1, 80));
+        assertThat(repeated).isEqualTo(attempts.subList(2, 80));
+        assertThat(out.toString()).contains("sent 100 messages");
+    }
+
+    private CommandContext context() {
         var console = new Console(
                 InputStream.nullInputStream(),
                 new PrintWriter(out),
@@ -61,17 +109,21 @@ class PipelinedSenderTest {
                 false,
                 false,
                 OutputReader.IMMEDIATE);
+        return new CommandContext(console, () -> 1_000, () -> 0, null);
+    }
+
+    private void send(TernMQException firstFailure, boolean isFound) {
         var sender = new PipelinedSender(
-                new CommandContext(console, () -> 1_000, () -> 0, null),
+                context(),
                 (id, properties, body) -> {
                     attempts.add(id);
                     return attempts.size() == 1
                             ? CompletableFuture.failedFuture(firstFailure)
                             : CompletableFuture.completedFuture(stored(id));
                 },
-                id -> {
-                    lookups.add(id);
-                    return isFound ? Optional.of(stored(id)) : Optional.empty();
+                ids -> {
+                    lookups.addAll(ids);
+                    return isFound ? Map.of(ids.get(0), stored(ids.get(0))) : Map.of();
                 },
                 new PipelinedSender.Options(PATIENCE, PATIENCE, PATIENCE, false));
         sender.send(Map.of(), new byte[1]);

@@ -124,6 +124,11 @@ public record BinaryFields(byte @Nullable [] key, boolean isBodyNull, List<Heade
         }
     }
 
+    /** Returns the key that {@link #of} would give, without collecting the headers of a message with a text key. */
+    public static byte @Nullable [] keyOf(Map<String, String> properties) {
+        return properties.containsKey(PropertyNames.BINARY_KEY) ? of(properties).key() : plainKey(properties);
+    }
+
     /** Returns whether a message has a field that its text properties cannot express. */
     public static boolean arePresentIn(Map<String, String> properties) {
         return PROPERTIES.stream().anyMatch(properties::containsKey);

@@ -152,6 +152,11 @@ public final class EngineProducer implements Producer {
         }
     }
 
+    /** Like {@link #sendAlone}, but the message can share a request, so its receipt has no details. */
+    public CompletableFuture<SendReceipt> sendShared(OutgoingMessage out) {
+        return attempts(out).start();
+    }
+
     /** Like {@link #sendAsync(Message)}, for a tool that sets system properties. It runs no interceptors. */
     public CompletableFuture<RawSendResult> sendAlone(OutgoingMessage out) {
         Dispatch<RawSendResult> dispatch = out.message().isDelayed()

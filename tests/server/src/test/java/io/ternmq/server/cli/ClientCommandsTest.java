@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -104,6 +105,32 @@ class ClientCommandsTest {
                 .hasSize(3);
         tern.succeed("sub lines --group g-lines --from earliest --count 3 --json");
         assertThat(tern.bodies()).containsExactlyInAnyOrder("one", "two", "three");
+    }
+
+    @Test
+    void manyLinesKeepTheirOrderAndTheirFields() {
+        List<String> lines =
+                IntStream.range(0, 5_000).mapToObj(i -> "line " + i).toList();
+        tern.succeed("topic create many --partitions 1");
+        String pub = "pub many --key k --tag t --property colour=red --timeout 60 --connect " + server.address();
+        assertThat(tern.withInput(String.join("\n", lines), pub.split(" ", -1))).isEqualTo(ExitStatus.OK);
+        assertThat(tern.out()).contains(" at offset 19\nsent 5,000 messages in ");
+
+        tern.succeed("list many --max 6000 --json");
+        assertThat(tern.bodies()).isEqualTo(lines);
+        assertThat(tern.out().lines())
+                .allMatch(line -> line.contains("\"tag\":\"t\",\"keys\":\"k\"") && line.contains("red"));
+        tern.succeed("sub many --group g-many --count 1234 --json");
+        assertThat(tern.bodies()).isEqualTo(lines.subList(0, 1_234));
+        tern.succeed("sub many --group g-many --count 3766 --json");
+        assertThat(tern.bodies()).isEqualTo(lines.subList(1_234, 5_000));
+    }
+
+    @Test
+    void manyMessagesKeepTheirDelay() {
+        tern.succeed("pub many-delayed --size 10 --count 100 --delay 1h");
+        tern.succeed("topic describe many-delayed");
+        assertThat(tern.out()).contains(", 0 messages, 100 more are delayed");
     }
 
     @Test
