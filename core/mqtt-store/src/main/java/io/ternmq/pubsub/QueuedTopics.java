@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * server's retention time.
  *
  * @param sinceMs no queued message was stored before this time
- * @param names may contain {@link #ALL}. From {@link Feature#NARROW_HOLDS} on, any name may end with a wildcard
- * @param sinceMsByName narrows {@code sinceMs} for each of the names; null before that feature
+ * @param names may contain {@link #ALL}. Any name may end with a wildcard
+ * @param sinceMsByName narrows {@code sinceMs} for each of the names; null in a row from before version 0.5
  */
 public record QueuedTopics(
         long sinceMs, Set<String> names, @Nullable Map<String, Long> sinceMsByName) {

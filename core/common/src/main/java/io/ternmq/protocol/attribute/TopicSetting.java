@@ -104,7 +104,6 @@ public enum TopicSetting {
         ALL_ENGINES,
         SERVER,
         ROCKETMQ,
-        /** Needs {@link io.ternmq.protocol.upgrade.Feature#KAFKA_TOPIC_SETTINGS}. */
         KAFKA
     }
 
