@@ -358,7 +358,7 @@ public final class AccountRecords {
         edit.requireSpace();
         if (!name.equals(Quota.DEFAULT_USER)) {
             Account user = createsUser ? existingOrNew(edit, name) : requireExisting(edit, name);
-            requireApplicable(edit, user, added);
+            requireApplicable(user, added);
             if (find(edit, name) == null && !after.equals(Quota.NONE)) {
                 requireNoUserOfCertificate(edit, name);
                 store(edit, user);
@@ -382,7 +382,7 @@ public final class AccountRecords {
         }
     }
 
-    private static void requireApplicable(SettingStore.Edit edit, Account user, Quota added) {
+    private static void requireApplicable(Account user, Quota added) {
         if (Issuer.ofGroup(user.name()) != null && !added.equals(Quota.NONE)) {
             if (user.role() == Role.ADMIN) {
                 throw new RejectedException(

@@ -37,7 +37,9 @@ record MetadataCoordinator(ShardRouter router, AdminDispatcher dispatcher) imple
         List<Supplier<Boolean>> started = shards.stream()
                 .map(shard -> dispatcher.request(shard, new MetadataRequest.ApplyMetadata(snapshot)))
                 .toList();
-        started.forEach(Supplier::get);
+        for (Supplier<Boolean> response : started) {
+            var unused = response.get();
+        }
     }
 
     @Override

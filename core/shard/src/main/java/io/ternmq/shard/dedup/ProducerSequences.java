@@ -37,7 +37,7 @@ public final class ProducerSequences {
     ProducerBatchStored check(Decision decision, int queueNo, ProducerSequence sequence, int count, boolean isRetry) {
         ProducerState producer = decision.state().producers().get(queueNo, sequence.producerId());
         if (producer == null) {
-            checkUnknown(decision, sequence, isRetry);
+            checkUnknown(sequence, isRetry);
             return null;
         }
         if (sequence.epoch() < producer.epoch()) {
@@ -48,7 +48,7 @@ public final class ProducerSequences {
         ProducerBatchStored original = producer.find(sequence, count);
         int expected = sequence.epoch() == producer.epoch() ? producer.nextSequence() : 0;
         if (original == null && sequence.first() > expected && mayHaveLostBatches(decision, producer)) {
-            checkUnknown(decision, sequence, isRetry);
+            checkUnknown(sequence, isRetry);
         } else if (original == null && sequence.first() != expected) {
             throw new RejectedException(
                     ErrorCode.OUT_OF_SEQUENCE,
@@ -71,7 +71,7 @@ public final class ProducerSequences {
      * Only a retry is known to be the latter. The former must not be stored, because librdkafka takes its success to mean
      * that all earlier batches are stored too.
      */
-    private void checkUnknown(Decision decision, ProducerSequence sequence, boolean isRetry) {
+    private void checkUnknown(ProducerSequence sequence, boolean isRetry) {
         if (sequence.first() != 0 && !isRetry) {
             throw new RejectedException(
                     ErrorCode.UNKNOWN_PRODUCER,
