@@ -68,7 +68,7 @@ public final class RestoredTransactions {
         OfflineSettings.appendAll(
                 opened.log(),
                 opened.table().all(TransactionalId.STORED).entrySet().stream()
-                        .map(id -> fence(opened, id.getKey(), id.getValue()))
+                        .map(id -> fence(id.getKey(), id.getValue()))
                         .toList());
     }
 
@@ -77,7 +77,7 @@ public final class RestoredTransactions {
      * each transaction, that request looks like the commit of a later, lost transaction. So such an id is kept only if
      * there can be no later one.
      */
-    private static ControlRecord fence(ShardLog opened, StateKey<TransactionalId> key, TransactionalId id) {
+    private static ControlRecord fence(StateKey<TransactionalId> key, TransactionalId id) {
         boolean isUsedOnce = id.number() == 1 && FLINK_ID.matcher(key.name(0)).matches();
         if (!id.phase().isCommit() || (id.previous() == null && !isUsedOnce)) {
             return new StateChanged(key.id(), null);
@@ -85,7 +85,6 @@ public final class RestoredTransactions {
         // A higher epoch would not fence a producer that reached it after the restore point. A new producer id does.
         var successor = new ProducerEpoch(UUID.randomUUID().getLeastSignificantBits() & Long.MAX_VALUE, 0);
         return row(
-                opened,
                 key,
                 new TransactionalId(
                         successor,
@@ -115,16 +114,16 @@ public final class RestoredTransactions {
                     List.of(new CommittedOffset(group, topic, queueId, Math.max(Progress.NONE, pending.offset())))));
             if (pending.offset() >= 0) {
                 var metadata = new OffsetMetadata(pending.offset(), pending.leaderEpoch(), pending.metadata());
-                records.add(row(opened, OffsetMetadata.key(group, topic, queueId), metadata));
+                records.add(row(OffsetMetadata.key(group, topic, queueId), metadata));
             }
             if (opened.table().contains(GroupRows.KAFKA_ONLY.key(group)) || !opened.hasOffsets(group)) {
-                records.add(row(opened, GroupRows.KAFKA_ONLY.key(group), true));
+                records.add(row(GroupRows.KAFKA_ONLY.key(group), true));
             }
         }
         return records;
     }
 
-    private static <V> ControlRecord row(ShardLog opened, StateKey<V> key, V value) {
+    private static <V> ControlRecord row(StateKey<V> key, V value) {
         return new StateChanged(key.id(), key.type().encode(value));
     }
 }

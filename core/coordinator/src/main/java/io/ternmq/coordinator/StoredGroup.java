@@ -104,11 +104,8 @@ final class StoredGroup {
     /** Returns the group for a client that joins it with the classic protocol. */
     ClassicRequests classic(long nowMs) {
         requireCreated();
-        if (machine instanceof IncrementalGroup) {
-            requireMayMix(GroupError.INCONSISTENT_GROUP_PROTOCOL);
-            if (machine.size() == 0) {
-                machine = new ClassicGroup(machine.state(), List.of(), nowMs);
-            }
+        if (machine instanceof IncrementalGroup && machine.size() == 0) {
+            machine = new ClassicGroup(machine.state(), List.of(), nowMs);
         }
         if (machine instanceof ClassicGroup classic) {
             classic.setInitialDelay(initialDelayMs);
@@ -125,7 +122,6 @@ final class StoredGroup {
         if (!(machine instanceof ClassicGroup classic)) {
             return join.apply((IncrementalGroup) machine);
         }
-        requireMayMix(GroupError.GROUP_ID_NOT_FOUND);
         IncrementalGroup converted;
         try {
             converted = GroupConversion.toIncremental(classic, topics, nowMs);
@@ -139,10 +135,6 @@ final class StoredGroup {
         classic.abort(GroupException.rebalancing());
         machine = converted;
         return memberId;
-    }
-
-    private void requireMayMix(GroupError error) {
-        boolean isEmpty = machine instanceof ClassicGroup ? machine.members().isEmpty() : machine.size() == 0;
     }
 
     /** Returns the group for a client that claims to be a member with the incremental protocol. */

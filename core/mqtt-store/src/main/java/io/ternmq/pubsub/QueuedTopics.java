@@ -4,7 +4,6 @@ import io.ternmq.node.messaging.MqttRecords;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
-import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.retention.HeldTopics;
 import java.util.Collections;
 import java.util.HashMap;

@@ -6,7 +6,6 @@ import io.ternmq.node.Node;
 import io.ternmq.node.PerShard;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.node.messaging.Messaging;
-import io.ternmq.node.messaging.PartitionDirectory;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.send.TransactionalId;
@@ -23,11 +22,9 @@ import java.util.function.Consumer;
 public final class CoordinatedTransactions {
 
     private final ShardRouter router;
-    private final PartitionDirectory topics;
 
     public CoordinatedTransactions(Messaging messaging) {
         this.router = messaging.node().router();
-        this.topics = messaging.topics();
     }
 
     /** Makes this node coordinate the transactions whenever it leads the metadata shard. */

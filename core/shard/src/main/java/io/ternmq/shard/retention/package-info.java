@@ -15,7 +15,7 @@
  *     TrimByAge             a shortcut while no topic needs Expiry: whole segments expire, oldest first
  * </pre>
  * No count or estimate decides that something may be deleted. They only choose a segment, and a scan of the index then
- * finds all that is live in it. A position tells where a record is, and not how old it is. 
+ * finds all that is live in it. A position tells where a record is, and not how old it is.
  */
 @NullMarked
 package io.ternmq.shard.retention;

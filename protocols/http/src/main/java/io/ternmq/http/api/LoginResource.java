@@ -23,12 +23,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** REST resource for console login: exchanges a user's password or the server token for a session. */
 public final class LoginResource {
-    private static final Logger LOG = LoggerFactory.getLogger(LoginResource.class);
     private static final String PATH = HttpCall.BASE + "/login";
     private static final int NAME_CHARS_MAX = 100;
 

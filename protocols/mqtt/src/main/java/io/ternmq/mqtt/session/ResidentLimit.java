@@ -2,11 +2,10 @@ package io.ternmq.mqtt.session;
 
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
-import io.ternmq.pubsub.StateStore;
 
 /**
  * Decides when offline sessions or the references of retained messages move from the heap to pages on disk. Paging
- * starts only when the heap is short, so that smaller installations keep the format that earlier versions can read.
+ * starts only when the heap is short, because an entry on the heap needs no read from the disk.
  */
 final class ResidentLimit {
     /**
@@ -16,13 +15,11 @@ final class ResidentLimit {
     private static final long FIRST_BYTES_MAX = 48L * 1024 * 1024;
 
     private final MemoryAccount account;
-    private final StateStore state;
     private final boolean isFixed;
     private final long bytesMax;
 
     ResidentLimit(SessionContext context) {
         this.account = context.account();
-        this.state = context.pubSub().state();
         this.isFixed = context.limits().residentBytesMax() != SessionLimits.BY_BUDGET;
         this.bytesMax = isFixed ? context.limits().residentBytesMax() : Math.min(FIRST_BYTES_MAX, reservedBytes()) / 2;
     }
