@@ -31,8 +31,7 @@ call :ergonomics
 if "%~1"=="server" goto server
 set TERN_OPTIONS="@%TERN_ROOT%\bin\jvm\command.options"
 set "TERN_LIMITS=-Xmx64m -XX:TieredStopAtLevel=1"
-if "%~1"=="pub" set "TERN_LIMITS=-Xmx128m -Xmn48m -XX:SurvivorRatio=2 -XX:TieredStopAtLevel=1"
-if "%~1"=="sub" set "TERN_LIMITS=-Xmx128m -Xmn48m -XX:SurvivorRatio=2 -XX:TieredStopAtLevel=1"
+if "%~1"=="sub" set "TERN_LIMITS=-Xmx160m -Xmn96m -XX:SurvivorRatio=4 -XX:TieredStopAtLevel=1"
 if "%~1"=="copy" set "TERN_LIMITS="
 if "%~1"=="restore" set "TERN_LIMITS="
 if "%~1"=="backup" set "TERN_LIMITS=-Xmx512m -Xmn32m"

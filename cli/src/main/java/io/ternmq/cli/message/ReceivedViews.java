@@ -36,10 +36,14 @@ final class ReceivedViews {
     }
 
     int number(Partition stored) {
+        Integer known = numbers.get(stored);
+        if (known != null) {
+            return known;
+        }
         var shown = new Partition(NameEscaping.unescape(stored.topic()), stored.broker(), stored.id());
         try {
             return numbers.computeIfAbsent(
-                    shown,
+                    stored,
                     added -> admin.partitionNumbers(shown.topic()).getOrDefault(shown, NumberedPartition.UNKNOWN));
         } catch (TernMQException unavailable) {
             return NumberedPartition.UNKNOWN; // the message is still delivered
@@ -50,17 +54,10 @@ final class ReceivedViews {
     static MessageView view(StoredMessage message, ToIntFunction<Partition> numbers) {
         Partition partition = message.partition();
         Origin origin = Origin.find(message).orElse(null);
-        Map<String, String> properties = new LinkedHashMap<>(message.properties());
-        message.reserved().forEach((name, value) -> {
-            if (origin != null || ReservedProperties.isContent(name)) {
-                properties.put(name, value);
-            }
-        });
+        Map<String, String> properties = properties(message, origin != null);
         String topic = partition.topic();
         int number = partition.id();
-        if (origin == null) {
-            properties.put(PropertyNames.UNIQUE_KEY, message.id());
-        } else {
+        if (origin != null) {
             number = origin.topic().equals(topic) ? numbers.applyAsInt(partition) : NumberedPartition.UNKNOWN;
             topic = Names.isRetryTopic(origin.topic()) ? topic : origin.topic();
         }
@@ -72,5 +69,21 @@ final class ReceivedViews {
                 origin == null ? partition.id() : origin.queueId(),
                 number,
                 properties);
+    }
+
+    private static Map<String, String> properties(StoredMessage message, boolean isFromServer) {
+        if (isFromServer && message.properties().isEmpty()) {
+            return message.reserved();
+        }
+        Map<String, String> properties = new LinkedHashMap<>(message.properties());
+        message.reserved().forEach((name, value) -> {
+            if (isFromServer || ReservedProperties.isContent(name)) {
+                properties.put(name, value);
+            }
+        });
+        if (!isFromServer) {
+            properties.put(PropertyNames.UNIQUE_KEY, message.id());
+        }
+        return properties;
     }
 }
