@@ -30,6 +30,15 @@ public interface CopySource {
      */
     void forEachDelayed(Consumer<Delayed> action);
 
+    /** Like {@link #forEachDelayed}, for one topic. */
+    default void forEachDelayedOf(String topic, Consumer<Delayed> action) {
+        forEachDelayed(delayed -> {
+            if (delayed.topic().equals(topic)) {
+                action.accept(delayed);
+            }
+        });
+    }
+
     /** Returns the offsets of the dead letters in this range that were retried or redriven. */
     Set<Long> resolved(Partition deadLetters, long from, long to);
 

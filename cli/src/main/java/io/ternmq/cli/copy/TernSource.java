@@ -88,8 +88,13 @@ final class TernSource implements CopySource {
 
     @Override
     public void forEachDelayed(Consumer<Delayed> action) {
+        forEachDelayedOf("", action);
+    }
+
+    @Override
+    public void forEachDelayedOf(String topic, Consumer<Delayed> action) {
         String firstShard = endpoint.admin(ServerAdmin::shards).get(0);
-        endpoint.forEachTimer(timer -> {
+        endpoint.forEachTimerOf(topic, timer -> {
             if (timer.message().packed()) {
                 throw CopiedMessages.codecMissing(timer.message().id(), timer.topic());
             }

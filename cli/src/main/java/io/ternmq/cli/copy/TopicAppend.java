@@ -232,10 +232,9 @@ public final class TopicAppend {
     }
 
     private void compareDelayed(Source source, Set<Long> delayed, @Nullable PartitionLayout layout) {
-        source.catalog.forEachDelayed(timer -> {
+        source.catalog.forEachDelayedOf(topic, timer -> {
             var content = MessageContent.of(timer.message());
-            if (timer.topic().equals(topic)
-                    && delayed.add(content.fingerprint())
+            if (delayed.add(content.fingerprint())
                     && isWanted(timer.message())
                     && isMissing(timer.message(), content, true)
                     && layout != null) {

@@ -155,7 +155,7 @@ public final class Messages implements MessageAdmin {
     }
 
     /** The log and its key index keep the records of a deleted topic until retention has freed their space. */
-    private RecordSink onlyVisible(RecordSink sink) {
+    RecordSink onlyVisible(RecordSink sink) {
         DeletedTopics deleted = DeletedTopics.of(shard.broker().catalog());
         var record = new MessageRecord();
         return (buffer, index, length, offset) -> !deleted.contains(record.wrap(buffer, index, length))

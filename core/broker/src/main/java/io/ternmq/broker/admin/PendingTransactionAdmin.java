@@ -45,10 +45,20 @@ public final class PendingTransactionAdmin implements TransactionAdmin {
         List<HalfMessage> halves = shard.query(state -> state.halfMessages().due(Long.MAX_VALUE, Integer.MAX_VALUE));
         return halves.stream()
                 .filter(half -> half.checks() >= checksMin)
+                .filter(half -> wanted.isEmpty() || goesTo(wanted, half))
                 .map(this::view)
-                .filter(half -> wanted.isEmpty() || (half.topic() != null && wanted.contains(half.topic())))
                 .limit(countMax)
                 .toList();
+    }
+
+    private boolean goesTo(Set<String> topics, HalfMessage half) {
+        boolean[] matches = {false};
+        boolean unused = messages.read(half.position(), (buffer, index, length, offset) -> {
+            String topic = new MessageRecord().wrap(buffer, index, length).property(PropertyNames.REAL_TOPIC);
+            matches[0] = topic != null && topics.contains(topic);
+            return true;
+        });
+        return matches[0];
     }
 
     private Transaction view(HalfMessage half) {

@@ -3,10 +3,14 @@ package io.ternmq.broker.admin;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.TimerAdmin;
+import io.ternmq.log.ReadLimits;
+import io.ternmq.log.ReadResult;
+import io.ternmq.log.TagFilter;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.OrderingKey;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.command.StateCommands;
@@ -28,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** Counts, lists, cancels and reschedules timed messages. Admin threads only. */
 public final class TimedMessages implements TimerAdmin {
     private static final int BODY_BYTES_MAX = 4 * 1024;
+    private static final int READ_BYTES_MAX = 1024 * 1024;
     /** The format of a page cursor, {@code STEP-OFFSET}: where a {@link PendingTimers} scan resumes. */
     private static final Pattern CURSOR = Pattern.compile("(\\d{1,5})-(\\d{1,18})");
 
@@ -98,21 +103,35 @@ public final class TimedMessages implements TimerAdmin {
                 outcome));
         List<TimedMessage> found = new ArrayList<>();
         var record = new MessageRecord();
-        for (long position : chunk.positions()) {
-            boolean unused = messages.read(position, (buffer, index, length, offset) -> {
-                if (!TimerKey.isFor(topic, record.wrap(buffer, index, length))) {
-                    return true;
-                }
-                TimerKey key = chunk.keyOf(record);
-                return found.add(new TimedMessage(
-                        chunk.isTimer() ? new RecallHandle(shard.brokerName(), key).encode() : "",
-                        key.topic(),
-                        deliverAt(key),
-                        MessageViews.of(record, Integer.MAX_VALUE, shard),
-                        record.flag()));
-            });
-        }
+        RecordSink sink = messages.onlyVisible((buffer, index, length, offset) -> {
+            TimerKey key = chunk.keyOf(record);
+            return found.add(new TimedMessage(
+                    chunk.isTimer() ? new RecallHandle(shard.brokerName(), key).encode() : "",
+                    key.topic(),
+                    deliverAt(key),
+                    MessageViews.of(record, Integer.MAX_VALUE, shard),
+                    record.flag()));
+        });
+        read(chunk, (buffer, index, length, offset) -> {
+            if (chunk.offsets().contains(offset) && TimerKey.isFor(topic, record.wrap(buffer, index, length))) {
+                boolean unused = sink.accept(buffer, index, length, offset);
+            }
+            return true;
+        });
         return new Page<>(found, chunk.isLast() ? null : chunk.step() + "-" + chunk.nextOffset());
+    }
+
+    /** Reads a chunk's messages, and some that lie between them. One that has moved meanwhile is in a later chunk. */
+    private void read(PendingTimers.Chunk chunk, RecordSink sink) {
+        Long next = chunk.offsets().ceiling(0L);
+        while (next != null) {
+            int count = Math.toIntExact(chunk.offsets().last() - next + 1);
+            var limits = new ReadLimits(count, READ_BYTES_MAX, count);
+            ReadResult result =
+                    shard.reader().read(chunk.queueNo(), next, limits, TagFilter.ALL, sink, shard.scratch());
+            boolean isOutside = result.end() == ReadResult.End.BEFORE_MIN || result.end() == ReadResult.End.BEHIND_MAX;
+            next = chunk.offsets().ceiling(isOutside ? next + 1 : Math.max(next + 1, result.nextOffset()));
+        }
     }
 
     /** A timer is due in shard time, which is ahead of the system clock if that was set back. */

@@ -12,9 +12,9 @@ import io.ternmq.shard.copy.ForwardQueues;
 import io.ternmq.shard.delay.DelayLevels;
 import io.ternmq.shard.state.TimerSlots;
 import io.ternmq.shard.state.Timers;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.TreeSet;
 
 /**
  * Lists all timed and delay-level messages, one chunk per command, using only the index. Each step of the scan covers
@@ -29,7 +29,8 @@ public final class PendingTimers extends OutcomeCommand<PendingTimers.Chunk> {
     private final QueueIndex queues;
     private final String topic;
     private final IndexEntries entries;
-    private final List<Long> positions = new ArrayList<>();
+    private final NavigableSet<Long> offsets = new TreeSet<>();
+    private int queueNo;
     private int step;
     private long offset;
     private boolean isLast;
@@ -37,9 +38,9 @@ public final class PendingTimers extends OutcomeCommand<PendingTimers.Chunk> {
     /**
      * Pending messages of one queue, and where the scan continues.
      *
-     * @param positions their log positions
+     * @param offsets where they are in the queue
      */
-    public record Chunk(List<Long> positions, int step, long nextOffset, boolean isLast) {
+    public record Chunk(int queueNo, NavigableSet<Long> offsets, int step, long nextOffset, boolean isLast) {
 
         /** Returns false for delay-level messages, which cannot be recalled. */
         public boolean isTimer() {
@@ -91,7 +92,6 @@ public final class PendingTimers extends OutcomeCommand<PendingTimers.Chunk> {
         }
         for (; step < STEPS + (forward == null ? 0 : forward.queueCount()); step++, offset = 0) {
             int slot = TimerSlots.COUNT - 1 - step;
-            int queueNo;
             long first;
             if (slot >= 0) {
                 queueNo = wheel.queueNo(slot);
@@ -118,9 +118,9 @@ public final class PendingTimers extends OutcomeCommand<PendingTimers.Chunk> {
 
     private void collect(Timers timers, int slot) {
         long bytes = 0;
-        for (int i = 0; i < entries.count() && (positions.isEmpty() || bytes + entries.size(i) <= BYTES_MAX); i++) {
+        for (int i = 0; i < entries.count() && (offsets.isEmpty() || bytes + entries.size(i) <= BYTES_MAX); i++) {
             if (slot >= 0 ? NextTimers.isPending(timers, slot, entries, i) : !entries.isHole(i)) {
-                positions.add(entries.position(i));
+                offsets.add(entries.offset(i));
                 bytes += entries.size(i);
             }
             offset = entries.offset(i) + 1;
@@ -129,6 +129,6 @@ public final class PendingTimers extends OutcomeCommand<PendingTimers.Chunk> {
 
     @Override
     protected Chunk result() {
-        return new Chunk(positions, step, offset, isLast);
+        return new Chunk(queueNo, offsets, step, offset, isLast);
     }
 }
