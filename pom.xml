@@ -47,6 +47,7 @@
     <module>spring/cloud-stream</module>
     <module>integrations/alert</module>
     <module>integrations/s3</module>
+    <module>support/pki</module>
     <module>support/tls</module>
     <module>protocols/remoting</module>
     <module>protocols/grpc</module>
@@ -90,6 +91,7 @@
     <!-- What Micrometer is built with. -->
     <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <zookeeper.version>3.9.6</zookeeper.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -173,6 +175,11 @@
       <dependency>
         <groupId>io.ternmq</groupId>
         <artifactId>ternmq-pem</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-pki</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -389,6 +396,11 @@
             <artifactId>commons-compress</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.re2j</groupId>

@@ -131,6 +131,11 @@
       </dependency>
       <dependency>
         <groupId>io.ternmq</groupId>
+        <artifactId>ternmq-pki</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.ternmq</groupId>
         <artifactId>ternmq-protocol</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -34,6 +34,12 @@
       <version>${jspecify.version}</version>
     </dependency>
     <dependency>
+      <!-- Only for the SBOM: ternmq-pki contains a part of it. -->
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>io.ternmq</groupId>
       <artifactId>ternmq-test-fixtures</artifactId>
     </dependency>

@@ -24,6 +24,10 @@
     </dependency>
     <dependency>
       <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-pki</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
       <artifactId>ternmq-admin</artifactId>
     </dependency>
     <dependency>

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import java.util.zip.ZipInputStream;
 import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.commons.compress.archivers.ar.ArArchiveInputStream;
@@ -118,6 +119,9 @@ class ArchivesTest {
                 }
             }
         }
+        // These have no jar of their own, because ternmq-pki contains them.
+        assertThat(listed.keySet().removeIf(purl -> purl.startsWith("pkg:maven/org.bouncycastle/")))
+                .isTrue();
         assertThat(listed.values())
                 .containsExactlyInAnyOrderElementsOf(tarball.keySet().stream()
                         .filter(name -> name.startsWith("lib/"))
@@ -125,6 +129,23 @@ class ArchivesTest {
                         .toList());
         assertThat(sbom.get("metadata").has("timestamp")).isFalse();
         assertThat(tarball).containsKey(file.getFileName().toString());
+    }
+
+    /** Netty would initialize the original's provider in every server with TLS. */
+    @Test
+    void bouncyCastleIsShippedOnlyRelocatedAndWithItsLicense() throws IOException {
+        assertThat(tarball.keySet()).noneMatch(name -> name.startsWith("lib/bc") && name.contains("-jdk18on-"));
+        String jar = tarball.keySet().stream()
+                .filter(name -> name.startsWith("lib/ternmq-pki-"))
+                .findAny()
+                .orElseThrow();
+        try (var zip = new ZipFile(
+                Packages.ROOT.resolve("server/target/dist").resolve(jar).toFile())) {
+            assertThat(zip.stream().map(ZipEntry::getName))
+                    .contains("META-INF/LICENSE.md", "META-INF/NOTICE")
+                    .anyMatch(name -> name.startsWith("ternmq/shaded/bouncycastle/"))
+                    .noneMatch(name -> name.startsWith("org/"));
+        }
     }
 
     /** With {@code TERN_BASH}, another bash runs the launcher, such as the 3.2 of macOS. */

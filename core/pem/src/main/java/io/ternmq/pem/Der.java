@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * One element of ASN.1 in DER, for the parts of keys and certificates that the JDK has no public parser for. Malformed
- * input causes an {@link IllegalArgumentException}.
+ * One element of ASN.1 in DER, for the parts of keys and certificates that the JDK has no public parser for. The Java
+ * client reads them too, and has no library for that. Malformed input causes an {@link IllegalArgumentException}.
  */
 final class Der {
     static final int INTEGER = 0x02;

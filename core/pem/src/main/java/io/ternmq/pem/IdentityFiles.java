@@ -1,6 +1,5 @@
 package io.ternmq.pem;
 
-import io.ternmq.admin.text.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,19 +19,20 @@ import java.util.stream.Stream;
 /**
  * The files of a certificate chain and its key, which may be the same.
  *
- * @param passwords a file with one password on each line; all are tried on an encrypted key
  * @param usages what peers must accept the certificate for
  * @param hosts the names and addresses by which clients are known to reach this server; may be empty
  */
-public record IdentityFiles(Path certificates, Path key, Optional<Path> passwords, Set<Usage> usages, Set<String> hosts)
+public record IdentityFiles(
+        Path certificates, Path key, Optional<KeyPasswords> passwords, Set<Usage> usages, Set<String> hosts)
         implements Reloading.Source<PemIdentity> {
-    public IdentityFiles(Path certificates, Path key, Optional<Path> passwords, Set<Usage> usages) {
+    public IdentityFiles(Path certificates, Path key, Optional<KeyPasswords> passwords, Set<Usage> usages) {
         this(certificates, key, passwords, usages, Set.of());
     }
 
     @Override
     public List<Path> files() {
-        return Stream.concat(Stream.of(certificates, key), passwords.stream()).toList();
+        return Stream.concat(Stream.of(certificates, key), passwords.map(KeyPasswords::file).stream())
+                .toList();
     }
 
     /**
@@ -100,11 +100,12 @@ public record IdentityFiles(Path certificates, Path key, Optional<Path> password
         var file = new PemFile(key);
         return file.isPkcs12()
                 ? List.of(PrivateKeys.unwrap(readPkcs12(file).getPrivateKey().getEncoded()))
-                : PrivateKeys.read(file, readPasswords());
+                : PrivateKeys.read(file, passwords);
     }
 
     private KeyStore.PrivateKeyEntry readPkcs12(PemFile file) throws IOException, GeneralSecurityException {
-        List<String> candidates = new ArrayList<>(readPasswords());
+        List<String> candidates = new ArrayList<>(
+                passwords.isEmpty() ? List.of() : passwords.get().read());
         candidates.add("");
         String cause = "it has no key with a certificate";
         for (String password : candidates) {
@@ -124,16 +125,6 @@ public record IdentityFiles(Path certificates, Path key, Optional<Path> password
             }
         }
         throw new GeneralSecurityException("cannot read " + file.path() + " as PKCS#12: " + cause);
-    }
-
-    private List<String> readPasswords() throws IOException {
-        if (passwords.isEmpty()) {
-            return List.of();
-        }
-        return TextFile.decodeLeniently(PemFile.read(passwords.get()))
-                .lines()
-                .filter(line -> !line.isEmpty())
-                .toList();
     }
 
     @Override

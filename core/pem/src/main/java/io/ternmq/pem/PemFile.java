@@ -23,6 +23,10 @@ final class PemFile {
 
     /** @param body the lines between BEGIN and END: headers, if the block is encrypted, and Base64 */
     record Block(String label, String body) {
+        boolean isEncrypted() {
+            return label.startsWith("ENCRYPTED") || body.contains("DEK-Info");
+        }
+
         /** @throws IllegalArgumentException if the block is not in Base64 */
         byte[] decode() {
             return Base64.getDecoder()

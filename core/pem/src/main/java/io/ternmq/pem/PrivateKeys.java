@@ -30,7 +30,9 @@ final class PrivateKeys {
     private PrivateKeys() {}
 
     /** Returns the file's keys, decrypted and at least one. A file without PEM blocks is read as DER. */
-    static List<Der> read(PemFile file, List<String> passwords) throws GeneralSecurityException {
+    static List<Der> read(PemFile file, Optional<KeyPasswords> passwords) throws IOException, GeneralSecurityException {
+        List<String> candidates =
+                passwords.isEmpty() ? List.of() : passwords.get().read();
         List<Der> keys = new ArrayList<>();
         try {
             if (file.blocks().isEmpty()) {
@@ -39,9 +41,7 @@ final class PrivateKeys {
             for (PemFile.Block block : file.blocks()) {
                 if (block.label().endsWith("PRIVATE KEY")) {
                     keys.add(
-                            EncryptedKeys.isEncrypted(block)
-                                    ? decrypt(file, block, passwords)
-                                    : unwrap(block.decode()));
+                            block.isEncrypted() ? decrypt(file, block, passwords, candidates) : unwrap(block.decode()));
                 }
             }
         } catch (IllegalArgumentException malformed) {
@@ -53,15 +53,16 @@ final class PrivateKeys {
         return keys;
     }
 
-    private static Der decrypt(PemFile file, PemFile.Block block, List<String> passwords)
+    private static Der decrypt(
+            PemFile file, PemFile.Block block, Optional<KeyPasswords> passwords, List<String> candidates)
             throws GeneralSecurityException {
-        String cause = passwords.isEmpty() ? "no password is set" : "the password is wrong";
-        for (String password : passwords) {
+        String cause = candidates.isEmpty() ? "no password is set" : "the password is wrong";
+        for (String password : candidates) {
             try {
-                return unwrap(EncryptedKeys.decrypt(block, password));
+                return unwrap(passwords.orElseThrow().decryptor().decrypt(block.body(), block.decode(), password));
             } catch (NoSuchAlgorithmException unknown) {
                 cause = "its algorithm is not supported (expected: AES or triple DES in CBC mode, without scrypt)";
-            } catch (IOException | GeneralSecurityException | IllegalArgumentException wrong) {
+            } catch (GeneralSecurityException | IllegalArgumentException wrong) {
                 // Another password may fit.
             }
         }

@@ -56,7 +56,7 @@ public final class ServerTls {
 
     private static ServerIdentity selfSigned(long nowMs) {
         try {
-            return SelfSigned.generate(nowMs);
+            return ServerIdentity.selfSigned(nowMs);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("Failed to generate a self-signed certificate: " + e.getMessage(), e);
         }

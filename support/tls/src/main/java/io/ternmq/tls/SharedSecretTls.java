@@ -78,7 +78,7 @@ public final class SharedSecretTls extends X509ExtendedTrustManager {
 
     /** Generates a key pair and its certificate, which stay in memory. */
     public KeyManager newKeyManager() throws IOException, GeneralSecurityException {
-        ServerIdentity own = SelfSigned.generate(0, this::proofs);
+        ServerIdentity own = ServerIdentity.selfSigned(0, this::proofs);
         char[] noPassword = {};
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);

@@ -2,8 +2,10 @@ package io.ternmq.tls;
 
 import io.ternmq.pem.AuthorityFile;
 import io.ternmq.pem.IdentityFiles;
+import io.ternmq.pem.KeyPasswords;
 import io.ternmq.pem.Reloading;
 import io.ternmq.pem.Usage;
+import io.ternmq.pki.EncryptedKeys;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
@@ -31,7 +33,12 @@ public record TlsFiles(Path certificates, Path key, Optional<Path> clientAuthori
     }
 
     IdentityFiles identity(Set<Usage> usages, Set<String> hosts) {
-        return new IdentityFiles(certificates, key, passwords, usages, hosts);
+        return new IdentityFiles(
+                certificates,
+                key,
+                passwords.map(file -> new KeyPasswords(file, EncryptedKeys::decrypt)),
+                usages,
+                hosts);
     }
 
     Optional<AuthorityFile> authorities(Set<Usage> usages) {

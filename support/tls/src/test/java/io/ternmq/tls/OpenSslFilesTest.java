@@ -62,7 +62,8 @@ class OpenSslFilesTest {
                   openssl x509 -req -CA root.pem -CAkey root.key -days -1 -out expired-ca.pem
                 openssl genpkey -algorithm $ec -out ec.key; issue ec.key >ec.pem
                 openssl genpkey -quiet -algorithm rsa -out rsa.key; issue rsa.key | cat - ca.pem >rsa.pem
-                printf 'wrong\\r\\nsecret\\r\\n' >passwords
+                printf '\\345\\257\\206\\347\\240\\201\\n' >chinese
+                printf 'wrong\\r\\nsecret\\r\\n' | cat - chinese >passwords
                 """);
     }
 
@@ -90,6 +91,14 @@ class OpenSslFilesTest {
                 "openssl pkey -in ec.key -des3 -passout pass:secret -out key",
                 "openssl pkcs8 -topk8 -in ec.key -v2 aes192 -v2prf hmacWithSHA1 -passout pass:secret -out key",
                 "openssl pkcs8 -topk8 -in ec.key -v1 PBE-SHA1-3DES -passout pass:secret -out key",
+                "openssl pkcs8 -topk8 -in ec.key -v2 aes128 -v2prf hmacWithSHA224 -passout pass:secret -out key",
+                "openssl pkcs8 -topk8 -in ec.key -v2 aes256 -v2prf hmacWithSHA384 -passout pass:secret -out key",
+                "openssl pkcs8 -topk8 -in ec.key -v2 des3 -v2prf hmacWithSHA512 -passout pass:secret -out key",
+                "openssl pkcs8 -topk8 -in ec.key -v1 PBE-MD5-DES -provider legacy -provider default"
+                        + " -passout pass:secret -out key",
+                "openssl pkey -in ec.key -aes256 -passout file:chinese -out key",
+                "openssl ec -in ec.key -aes128 -passout file:chinese -out key",
+                "openssl ec -in ec.key -aes192 -passout pass:secret | tr -s '\\n' | sed 's/^/  /' >key",
                 "openssl ec -in ec.key -aes256 -passout pass:secret -out key",
                 "cp rsa.pem pem; openssl rsa -traditional -in rsa.key -des3 -passout pass:secret -out key",
                 "openssl pkey -in ec.key -outform DER -out key",
@@ -138,6 +147,10 @@ class OpenSslFilesTest {
             cp rsa.key key => has no private key of the certificate's type
             openssl pkey -in ec.key -aes256 -passout pass:new -out key => the password is wrong
             openssl pkcs8 -topk8 -scrypt -in ec.key -passout pass:secret -out key => algorithm is not supported
+            openssl ec -in ec.key -aes256 -passout pass:new -out key => the password is wrong
+            openssl ec -in ec.key -camellia256 -passout pass:secret -out key => algorithm is not supported
+            openssl pkey -in ec.key -camellia256 -passout pass:secret -out key => algorithm is not supported
+            openssl pkey -in ec.key -aes256 -passout pass:secret | sed 3d >key => is encrypted
             head -c 700 rsa.pem >pem => is truncated
             : >key => has no private key
             : >pem => has no certificate

@@ -18,12 +18,12 @@ import java.util.Set;
 public record PemFiles(Path certificate, Path key) {
     /** Makes a new pair. */
     public static PemFiles make(Path folder, String name, long nowMs) throws IOException, GeneralSecurityException {
-        return of(folder, name, SelfSigned.generate(nowMs));
+        return of(folder, name, ServerIdentity.selfSigned(nowMs));
     }
 
     /** Makes a new pair whose common name is the user's. */
     public static PemFiles ofUser(Path folder, String user, long nowMs) throws IOException, GeneralSecurityException {
-        return of(folder, user.replace('/', '-'), SelfSigned.generate(nowMs, key -> List.of(user)));
+        return of(folder, user.replace('/', '-'), ServerIdentity.selfSigned(nowMs, key -> List.of(user)));
     }
 
     private static PemFiles of(Path folder, String name, ServerIdentity self)

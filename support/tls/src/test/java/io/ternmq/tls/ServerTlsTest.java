@@ -40,7 +40,7 @@ class ServerTlsTest {
 
     @Test
     void aSelfSignedCertificateIsOneThatItsKeyHasSigned() throws GeneralSecurityException {
-        X509Certificate certificate = SelfSigned.generate(NOW_MS).chain().get(0);
+        X509Certificate certificate = ServerIdentity.selfSigned(NOW_MS).chain().get(0);
 
         assertThatCode(() -> certificate.verify(certificate.getPublicKey())).doesNotThrowAnyException();
         assertThat(certificate.getNotBefore().toInstant()).isBefore(Instant.ofEpochMilli(NOW_MS));
@@ -54,8 +54,8 @@ class ServerTlsTest {
 
     @Test
     void twoRunsHaveDifferentCertificates() throws GeneralSecurityException {
-        assertThat(SelfSigned.generate(NOW_MS).chain())
-                .isNotEqualTo(SelfSigned.generate(NOW_MS).chain());
+        assertThat(ServerIdentity.selfSigned(NOW_MS).chain())
+                .isNotEqualTo(ServerIdentity.selfSigned(NOW_MS).chain());
     }
 
     @Test
@@ -160,7 +160,7 @@ class ServerTlsTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void aPasswordFileSavedOnWindowsOpensTheKey(Charset charset) throws Exception {
-        ServerIdentity expected = SelfSigned.generate(NOW_MS);
+        ServerIdentity expected = ServerIdentity.selfSigned(NOW_MS);
         char[] password = "hunter2".toCharArray();
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);

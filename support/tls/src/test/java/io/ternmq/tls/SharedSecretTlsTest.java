@@ -40,7 +40,9 @@ class SharedSecretTlsTest {
 
         assertThat(trusts(
                         read(OLD),
-                        SelfSigned.generate(0, key -> List.of(name)).chain().get(0)))
+                        ServerIdentity.selfSigned(0, key -> List.of(name))
+                                .chain()
+                                .get(0)))
                 .isFalse();
     }
 

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 /** The Java files of the server and the engines, for the tests that compare them with the manual. */
 public final class MainSources {
     private static final Path ROOT = Path.of("..", "..");
-    private static final List<String> SOURCE_FOLDERS =
-            List.of("admin", "console", "core", "engine", "integrations", "protocols", "server", "support/tls");
+    private static final List<String> SOURCE_FOLDERS = List.of(
+            "admin", "console", "core", "engine", "integrations", "protocols", "server", "support/pki", "support/tls");
 
     private MainSources() {}
 

@@ -63,6 +63,12 @@ class NodeSecretUpgradeTest {
             }
         }
 
+        // The majority now needs the released node, so each version must accept the certificate of the other.
+        nodes[0].stop();
+        start(0, released, secret, "--set=access=off");
+        nodes[2].stop();
+        send("mixed");
+
         var client = new ServerCommands(address(0));
         client.succeed("list orders --json");
         assertThat(client.bodies()).containsAll(sent);
