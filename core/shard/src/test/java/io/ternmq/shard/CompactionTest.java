@@ -26,10 +26,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compaction when segments are deleted, as before an upgrade is finalized and for internal topics. */
+/** Compaction when segments are deleted, which is how internal topics are compacted. */
 @Tag("slow")
 class CompactionTest {
-    private static final String TOPIC = "prices";
+    private static final String TOPIC = "TERN_PRICES";
     private static final String DELETED = "";
     /** Small segments that retention takes soon. */
     private static final LogSettings SHORT_LIVED = LogSettings.defaults()

@@ -116,7 +116,7 @@ class StoredWillTest {
         device("interrupted", 100);
         scene.advance(50);
         scene.server.restart();
-        until(() -> !row("interrupted").startsWith(Long.MAX_VALUE + "\n"));
+        until(() -> !row("interrupted").contains("dueMs=" + Long.MAX_VALUE));
         scene.advance(45);
         scene.server.restart();
         WireClient watcher = scene.client(5).subscribed(topic, 1);

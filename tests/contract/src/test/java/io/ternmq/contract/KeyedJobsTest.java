@@ -33,7 +33,6 @@ import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.jdbc.server.Queries;
 import io.ternmq.protocol.send.JobRequest;
 import io.ternmq.runtime.EngineMQ;
-import io.ternmq.server.settings.ServerSetting;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -69,10 +68,6 @@ class KeyedJobsTest {
 
     @RegisterExtension
     static final RemoteServer SERVER = RemoteServer.withShards(3);
-
-    @RegisterExtension
-    static final RemoteServer NOT_FINALIZED =
-            new RemoteServer(Map.of(ServerSetting.FEATURE_LEVEL, "4", ServerSetting.GRPC_ENABLED, "false"));
 
     private static final Map<Setup, TernMQ> QUEUES = new EnumMap<>(Setup.class);
 
@@ -539,15 +534,4 @@ class KeyedJobsTest {
         }
     }
 
-    @Test
-    void aServerRejectsJobsUntilItsUpgradeIsFinalized() {
-        try (TernMQ mq = PatientSends.of(NOT_FINALIZED.queue().open())) {
-            assertThatThrownBy(() -> mq.send(later.replacing("doc")))
-                    .hasMessageContaining("a keyed job needs feature level 5");
-            assertThatThrownBy(() -> mq.cancel(topic, "doc")).hasMessageContaining("tern upgrade finalize");
-
-            mq.admin().finalizeUpgrade();
-            assertThat(send(mq, later.replacing("doc"))).isEqualTo(ADDED);
-        }
-    }
 }
