@@ -1,6 +1,5 @@
 package io.ternmq.protocol.legacy;
 
-import io.ternmq.admin.WireName;
 import io.ternmq.protocol.partition.PartitionMap;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param earlier the topic's size before each extension to more shards, oldest first
  */
-@WireName("PartitionMap")
 public record PartitionFormula(List<Extent> earlier, int shardCount) {
     private static final Extent EMPTY = new Extent(0, 0);
 
