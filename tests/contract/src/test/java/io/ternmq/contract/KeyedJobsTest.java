@@ -533,5 +533,4 @@ class KeyedJobsTest {
             assertThatThrownBy(() -> mq.cancel(topic, key)).hasMessageStartingWith("job key: ");
         }
     }
-
 }
