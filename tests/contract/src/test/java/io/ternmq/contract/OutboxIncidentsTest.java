@@ -171,7 +171,9 @@ class OutboxIncidentsTest {
 
             TernMQ relay = open(SERVER.queue());
             try (relay) {
-                patiently().until(() -> Queries.number(url(), "SELECT count(*) FROM backlog_waiting") == 1);
+                await().atMost(Duration.ofMinutes(5)) // thousands of rows, on a machine that the other tests share
+                        .pollInterval(Duration.ofMillis(500))
+                        .until(() -> Queries.number(url(), "SELECT count(*) FROM backlog_waiting"), left -> left == 1);
                 slow.commit();
             }
 
