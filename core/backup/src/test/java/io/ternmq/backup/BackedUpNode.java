@@ -125,7 +125,7 @@ final class BackedUpNode implements AutoCloseable {
 
     /** Returns whether a segment's file has the position. */
     boolean hasFileOf(long position) throws IOException {
-        try (LogPin pin = log.pin()) {
+        try (LogPin pin = log.pinEntries()) {
             return pin.extents().stream().anyMatch(extent -> extent.begin() <= position && position < extent.end());
         }
     }
