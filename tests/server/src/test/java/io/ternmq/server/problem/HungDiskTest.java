@@ -19,6 +19,7 @@ import java.io.InputStreamReader;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -163,13 +164,14 @@ class HungDiskTest {
         List<CompletableFuture<?>> waiting = new ArrayList<>();
         for (int bytes : new int[] {100_000, 10_000, 1}) {
             String batch = "{\"messages\": [{\"body\": \"" + "x".repeat(bytes) + "\"}]}";
-            var rejected = new CompletableFuture<Integer>();
+            var rejected = new CompletableFuture<Boolean>();
             await().atMost(PATIENCE).pollInterval(Duration.ofMillis(2)).until(() -> {
                 waiting.add(begin("POST", "/api/v1/topics/filler/messages/batch", batch)
-                        .thenApply(response -> rejected.complete(response.statusCode())));
+                        .whenComplete((response, failure) -> rejected.complete(
+                                failure == null ? response.statusCode() == 429 : isClosedConnection(failure))));
                 return rejected.isDone();
             });
-            assertThat(rejected).isCompletedWithValue(429);
+            assertThat(rejected).isCompletedWithValue(true);
         }
 
         assertThat(monitor.send("GET", "health", "").statusCode()).isEqualTo(200);
@@ -180,6 +182,11 @@ class HungDiskTest {
         CompletableFuture.allOf(waiting.toArray(CompletableFuture[]::new))
                 .exceptionally(closedOnRejection -> null)
                 .get();
+    }
+
+    /** Once the waiting sends occupy all open connections, a rejection closes the new one instead of responding. */
+    private static boolean isClosedConnection(Throwable failure) {
+        return failure.getCause() instanceof IOException cause && !(cause instanceof HttpTimeoutException);
     }
 
     private static void whileTimePasses(ThrowingRunnable assertion) {
