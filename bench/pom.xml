@@ -65,6 +65,11 @@
       <artifactId>ternmq-jdbc</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-spring</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <!-- Starts the databases that are measured. -->
       <groupId>io.ternmq</groupId>
       <artifactId>ternmq-jdbc</artifactId>
@@ -171,7 +176,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- bench/compare runs target/*.jar with target/lib. -->
+        <!-- bench/run runs target/*.jar with target/lib. -->
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>

@@ -90,7 +90,8 @@ public final class AccessBench {
 
     private JsonLine load(String access, Server server, Path login, String shape) throws IOException {
         List<String> arguments = new ArrayList<>(Arrays.asList(shape.split(" ", -1)));
-        arguments.addAll(List.of("--credentials", login.toString(), "--pids", Bench.pids(server.processes())));
+        arguments.addAll(List.of(
+                "--credentials", login.toString(), "--pids", server.processes().commaSeparated()));
         JsonLine line = new Tool(work).run("load", arguments);
         out.println("access=" + access + " " + line);
         out.flush();

@@ -69,7 +69,11 @@ public final class ClusterBench {
     private RunStats measure(ClusterContender contender, Flush how) throws IOException, InterruptedException {
         try (ServerProcesses servers = contender.start(how)) {
             List<String> arguments = new ArrayList<>(load);
-            arguments.addAll(List.of("--connect", contender.address(), "--pids", Bench.pids(servers.processes())));
+            arguments.addAll(List.of(
+                    "--connect",
+                    contender.address(),
+                    "--pids",
+                    servers.processes().commaSeparated()));
             JsonLine sent = tool.run("load", arguments);
             double failoverSeconds = failOver(contender, servers);
             double nodeMib = number(sent, "server_rss_mib") / contender.nodeCount();

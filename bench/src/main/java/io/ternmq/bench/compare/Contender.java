@@ -1,8 +1,6 @@
 package io.ternmq.bench.compare;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
 
 /** A server under test. */
 interface Contender {
@@ -11,7 +9,4 @@ interface Contender {
 
     /** Starts with an empty store and returns once clients can connect. */
     Server start(Flush flush) throws IOException, InterruptedException;
-
-    /** Returns the files and directories needed to run the server. */
-    List<Path> distribution();
 }

@@ -185,7 +185,7 @@ public final class EventsBench {
             throws IOException {
         List<String> arguments = new ArrayList<>(plan.arguments());
         arguments.addAll(List.of("--cases", String.join(",", EventsCase.labels(loads))));
-        arguments.addAll(List.of("--pids", Bench.pids(server.processes()), "--data", data.toString()));
+        arguments.addAll(List.of("--pids", server.processes().commaSeparated(), "--data", data.toString()));
         arguments.addAll(more);
         if (tls != null) {
             arguments.addAll(List.of("--kafka-settings", tls.ofClient()));

@@ -145,9 +145,4 @@ record Kafka(Path libraryDirectory, Path workDirectory, String brokerHeap) imple
                 .array();
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
-
-    @Override
-    public List<Path> distribution() {
-        return List.of(libraryDirectory);
-    }
 }

@@ -40,7 +40,7 @@ public final class KeysBench {
         Server server = new TernMq(tern, work).start(Flush.ASYNC);
         try (server) {
             List<String> all = new ArrayList<>(arguments);
-            all.addAll(List.of("--pid", Bench.pids(server.processes()), "--work", work.toString()));
+            all.addAll(List.of("--pid", server.processes().commaSeparated(), "--work", work.toString()));
             out.println(new Tool(work).with(tern.resolve("lib"), "netty-").run("keys-load", all));
         }
         out.flush();

@@ -244,7 +244,7 @@ public final class MqttBench {
     /** Returns the server's memory after a full collection. */
     private JsonLine heap(Server server) throws IOException {
         return new JsonLine()
-                .put("live_heap_mib", LiveHeap.mib(Bench.pids(server.processes()), work.resolve("logs/heap.txt")))
+                .put("live_heap_mib", LiveHeap.mib(server.processes().commaSeparated(), work.resolve("logs/heap.txt")))
                 .put("anon_mib", server.processes().anonymousMib());
     }
 

@@ -109,8 +109,7 @@ public final class PerformanceBench {
         var cluster = new TernMqCluster(tern, work, 1);
         String kafkaAddress = "127.0.0.1:" + Ports.KAFKA;
         String nameServer = "127.0.0.1:" + Ports.NAME_SERVER;
-        Contender peer =
-                nodes == 1 ? new RocketMq(rocketMq, work, RocketMq.Proxy.NONE) : new RocketMqCluster(rocketMq, work);
+        Contender peer = nodes == 1 ? new RocketMq(rocketMq, work, false) : new RocketMqCluster(rocketMq, work);
         ServerSet ours = nodes == 1
                 ? new ServerSet("ternmq", 1, kafkaAddress, nameServer, single.dataDirectory(), () -> {
                     Server server = single.start(Flush.SYNC);
@@ -252,7 +251,7 @@ public final class PerformanceBench {
                 : words("--cases zstd --messages %d --warmup %d", count(300_000), count(900_000));
         arguments.addAll(words("--runs %d --warmup-reads %d", isQuick ? 1 : 3, isQuick ? 0 : 2));
         arguments.addAll(List.of("--address", set.kafkaAddress, "--data", set.data.toString()));
-        arguments.addAll(List.of("--pids", Bench.pids(server.processes())));
+        arguments.addAll(List.of("--pids", server.processes().commaSeparated()));
         try (Tool.Running client = new Tool(work).start("events-load", arguments)) {
             client.forEachResult(line -> add(set.name(), line.text("case"), line));
         }
@@ -275,7 +274,11 @@ public final class PerformanceBench {
             throws InterruptedException {
         steps.run(set.name() + " " + workload.label(), () -> {
             arguments.addAll(0, workload.arguments());
-            arguments.addAll(List.of("--connect", set.rocketMqAddress, "--pids", Bench.pids(server.processes())));
+            arguments.addAll(List.of(
+                    "--connect",
+                    set.rocketMqAddress,
+                    "--pids",
+                    server.processes().commaSeparated()));
             JsonLine line = new Tool(work).run("load", arguments);
             add(set.name(), workload.label(), line);
             // RocketMQ rejects sends by design while it is busy, and the rates leave those out.

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -13,26 +12,9 @@ import java.util.Map;
  *
  * @param libraryDirectory the directory with RocketMQ's jars
  * @param workDirectory for store, configuration and logs
- * @param proxy how the gRPC proxy runs
+ * @param hasProxy whether the broker runs inside the proxy that serves gRPC
  */
-record RocketMq(Path libraryDirectory, Path workDirectory, Proxy proxy) implements Contender {
-    /** RocketMQ's proxy modes. */
-    enum Proxy {
-        NONE,
-        /** A separate process. */
-        CLUSTER,
-        /** With an embedded broker. */
-        LOCAL;
-
-        static Proxy parse(String mode) {
-            return switch (mode) {
-                case "cluster" -> CLUSTER;
-                case "local" -> LOCAL;
-                default -> throw new IllegalArgumentException("--proxy: '" + mode + "' (expected: cluster or local)");
-            };
-        }
-    }
-
+record RocketMq(Path libraryDirectory, Path workDirectory, boolean hasProxy) implements Contender {
     @Override
     public String name() {
         return "RocketMQ";
@@ -53,15 +35,14 @@ record RocketMq(Path libraryDirectory, Path workDirectory, Proxy proxy) implemen
                 command("256m", "org.apache.rocketmq.namesrv.NamesrvStartup", "-c", nameServerFile.toString()),
                 environment,
                 Ports.NAME_SERVER);
-        if (proxy != Proxy.LOCAL) {
+        if (hasProxy) {
+            server.start("rocketmq-proxy", proxyCommand(configuration, brokerFile), environment, Ports.GRPC);
+        } else {
             server.start(
                     "rocketmq-broker",
                     command("1g", "org.apache.rocketmq.broker.BrokerStartup", "-c", brokerFile.toString()),
                     environment,
                     Ports.BROKER);
-        }
-        if (proxy != Proxy.NONE) {
-            server.start("rocketmq-proxy", proxyCommand(configuration, brokerFile), environment, Ports.GRPC);
         }
         return server;
     }
@@ -71,19 +52,17 @@ record RocketMq(Path libraryDirectory, Path workDirectory, Proxy proxy) implemen
                 configuration.resolve("proxy.json"),
                 "{\"rocketMQClusterName\":\"DefaultCluster\",\"namesrvAddr\":\"127.0.0.1:" + Ports.NAME_SERVER
                         + "\",\"localServeAddr\":\"127.0.0.1\",\"grpcServerPort\":" + Ports.GRPC + "}");
-        List<String> command = command(
-                proxy == Proxy.LOCAL ? "1g" : "512m",
+        return command(
+                "1g",
                 "org.apache.rocketmq.proxy.ProxyStartup",
                 "-pm",
-                proxy.name().toLowerCase(Locale.ROOT),
+                "local",
                 "-n",
                 "127.0.0.1:" + Ports.NAME_SERVER,
                 "-pc",
-                proxyFile.toString());
-        if (proxy == Proxy.LOCAL) {
-            command.addAll(List.of("-bc", brokerFile.toString()));
-        }
-        return command;
+                proxyFile.toString(),
+                "-bc",
+                brokerFile.toString());
     }
 
     private static List<String> brokerConfiguration(Path store, Flush flush) {
@@ -116,10 +95,5 @@ record RocketMq(Path libraryDirectory, Path workDirectory, Proxy proxy) implemen
         command.addAll(List.of("-cp", libraryDirectory + "/*", mainClass));
         command.addAll(List.of(arguments));
         return command;
-    }
-
-    @Override
-    public List<Path> distribution() {
-        return List.of(libraryDirectory);
     }
 }

@@ -111,9 +111,4 @@ record RocketMqCluster(Path libraryDirectory, Path workDirectory) implements Clu
         command.addAll(List.of("-cp", libraryDirectory + "/*", mainClass, "-c", file.toString()));
         return command;
     }
-
-    @Override
-    public List<Path> distribution() {
-        return List.of(libraryDirectory);
-    }
 }

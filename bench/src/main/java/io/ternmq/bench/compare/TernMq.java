@@ -113,9 +113,4 @@ record TernMq(Path distributionDirectory, Path workDirectory, Map<String, String
     Path dataDirectory(String name) {
         return workDirectory.resolve(name + "-data");
     }
-
-    @Override
-    public List<Path> distribution() {
-        return List.of(distributionDirectory.resolve("bin"), distributionDirectory.resolve("lib"));
-    }
 }

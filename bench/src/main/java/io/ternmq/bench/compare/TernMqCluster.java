@@ -126,9 +126,4 @@ record TernMqCluster(Path distributionDirectory, Path workDirectory, int shards,
     public int nodeCount() {
         return NODES.size();
     }
-
-    @Override
-    public List<Path> distribution() {
-        return List.of(distributionDirectory.resolve("bin"), distributionDirectory.resolve("lib"));
-    }
 }

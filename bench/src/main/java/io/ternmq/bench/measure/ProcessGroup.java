@@ -35,6 +35,11 @@ public record ProcessGroup(List<Long> pids) {
                 .toList());
     }
 
+    /** Returns the list that {@link #parse} takes. */
+    public String commaSeparated() {
+        return String.join(",", pids.stream().map(String::valueOf).toList());
+    }
+
     public boolean isEmpty() {
         return pids.isEmpty();
     }

@@ -118,9 +118,16 @@ final class LoadConnection {
             }
             case PUBLISH -> {
                 all.receivedCount++;
+                int payloadAt = at + 2 + in.getShort(at);
                 if ((first & 6) != 0) {
                     header(0x40, 2);
-                    out.putShort(in.getShort(at + 2 + in.getShort(at)));
+                    out.putShort(in.getShort(payloadAt));
+                    payloadAt += 2;
+                }
+                if (all.payloadHandler != null) {
+                    byte[] payload = new byte[at + length - payloadAt];
+                    in.get(payloadAt, payload);
+                    all.payloadHandler.accept(payload);
                 }
             }
             default -> throw new IOException("unexpected packet type " + (first >> 4));

@@ -9,6 +9,8 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The connections of one measurement, served by the calling thread. Not thread-safe. */
 final class LoadConnections implements AutoCloseable {
@@ -24,6 +26,9 @@ final class LoadConnections implements AutoCloseable {
     long subscribedCount;
     long acknowledgedCount;
     long receivedCount;
+
+    @Nullable
+    Consumer<byte[]> payloadHandler;
 
     LoadConnections(int port) throws IOException {
         this.port = port;
