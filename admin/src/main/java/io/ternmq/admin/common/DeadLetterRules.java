@@ -7,11 +7,14 @@ import io.ternmq.admin.MessageAdmin.Edit;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -140,16 +143,18 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
     protected abstract LongSupplier unmarkedOffsets(T topic);
 
     /**
-     * Sends a copy of a dead letter and marks the dead letter as redriven, in one atomic step.
+     * Sends copies of dead letters in this order, and commits as many together as it can. Each copy and its mark are
+     * stored in one atomic step. The call may stop early, but always attempts the first offset.
      *
-     * @throws AdminException if this dead letter cannot be sent; any other exception means that no dead letter can be
+     * @param results gets the result of each offset in turn; an exception concerns the next offset, and ends the call
+     * @throws AdminException if that dead letter cannot be sent; any other exception means that no dead letter can be
      *     sent
      */
-    protected abstract ResendResult resend(Resend resend, long offset);
+    protected abstract void resend(Resend resend, List<Long> offsets, Consumer<ResendResult> results);
 
     /** Resends a dead letter that was just read. Override this if another one can have taken its offset since. */
-    protected ResendResult resend(Resend resend, MessageView letter) {
-        return resend(resend, letter.offset());
+    protected void resend(Resend resend, MessageView letter, Consumer<ResendResult> result) {
+        resend(resend, List.of(letter.offset()), result);
     }
 
     /** @throws AdminException if the group has no dead-letter topic */
@@ -227,15 +232,21 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
 
     private DeadLetter resendNamed(Resend resend, String id) {
         DeadLetter before = get(resend.group(), id);
-        requireSent(resend(resend, before.message()));
+        resend(resend, before.message(), result -> {
+            String problem = problem(result);
+            if (problem != null) {
+                throw new AdminException(AdminException.Kind.NOT_FOUND, "unknown-message", problem);
+            }
+        });
         return before;
     }
 
-    private static void requireSent(ResendResult result) {
-        if (result != ResendResult.SENT) {
-            String problem = result == ResendResult.MARKED ? "it was redriven before" : "it no longer exists";
-            throw new AdminException(AdminException.Kind.NOT_FOUND, "unknown-message", problem);
-        }
+    private static @Nullable String problem(ResendResult result) {
+        return switch (result) {
+            case SENT -> null;
+            case MARKED -> "it was redriven before";
+            case MISSING -> "it no longer exists";
+        };
     }
 
     @Override
@@ -258,23 +269,22 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
         topic(resend.group());
         List<JobAdmin.StepOutcome> outcomes = new ArrayList<>();
         long deadlineMs = clockMs.getAsLong() + BATCH_MS_MAX;
-        for (long offset : batch.offsets()) {
-            String problem = null;
+        List<Long> offsets = batch.offsets();
+        Consumer<@Nullable String> record = problem -> outcomes.add(
+                new JobAdmin.StepOutcome(offsets.get(outcomes.size()).toString(), problem, null));
+        do {
             try {
-                requireSent(resend(resend, offset));
+                List<Long> left = offsets.subList(outcomes.size(), offsets.size());
+                resend(resend, left, result -> record.accept(problem(result)));
             } catch (AdminException rejection) {
-                problem = rejection.detail();
+                record.accept(rejection.detail());
             } catch (RuntimeException failure) {
                 if (outcomes.isEmpty()) {
                     throw failure;
                 }
                 break; // return the outcomes so far; the caller's next batch starts at this offset
             }
-            outcomes.add(new JobAdmin.StepOutcome(Long.toString(offset), problem, null));
-            if (clockMs.getAsLong() >= deadlineMs) {
-                break;
-            }
-        }
+        } while (outcomes.size() < offsets.size() && clockMs.getAsLong() < deadlineMs);
         return outcomes;
     }
 
@@ -310,6 +320,7 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
         private final Resend resend;
         private final Iterator<String> ids;
         private final LongSupplier offsets;
+        private final Deque<Long> next = new ArrayDeque<>();
         private String subject = "";
 
         /** @param ids null for all dead letters that are not marked as redriven */
@@ -320,23 +331,35 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
         }
 
         @Override
-        public boolean step() {
+        public boolean perform(long countMax, Consumer<String> done) {
             if (ids.hasNext()) {
                 subject = ids.next();
                 resendNamed(resend, subject);
+                done.accept(subject);
                 return true;
             }
-            for (long offset = offsets.getAsLong(); offset >= 0; offset = offsets.getAsLong()) {
-                subject = Long.toString(offset);
-                if (resend(resend, offset) == ResendResult.SENT) {
-                    return true;
-                }
+            for (long offset; next.size() < OFFSETS_MAX && (offset = offsets.getAsLong()) >= 0; ) {
+                next.add(offset);
             }
-            return false;
+            if (next.isEmpty()) {
+                return false;
+            }
+            try {
+                resend(resend, next.stream().limit(countMax).toList(), result -> {
+                    String offset = next.remove().toString();
+                    if (result == ResendResult.SENT) {
+                        done.accept(offset);
+                    }
+                });
+            } catch (RuntimeException failure) {
+                subject = String.valueOf(next.poll());
+                throw failure;
+            }
+            return true;
         }
 
         @Override
-        public String subject() {
+        public String rejectedSubject() {
             return subject;
         }
 

@@ -12,6 +12,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -65,11 +66,15 @@ public final class Jobs implements JobAdmin {
 
     /** The work of a job. Called by one admin thread at a time. */
     public interface Work {
-        /** Performs the next step, or returns false if none is left. A rejection fails only this step. */
-        boolean step();
+        /**
+         * Performs at most {@code countMax} steps, or returns false if none is left. A rejection fails only one step.
+         *
+         * @param done gets the subject of each step that succeeds, such as a message id
+         */
+        boolean perform(long countMax, Consumer<String> done);
 
-        /** Returns the subject of the last step, such as a message id. */
-        String subject();
+        /** Returns the subject of the step that has just been rejected. */
+        String rejectedSubject();
 
         /** Called once after the last step, even if that step failed. */
         void end();
@@ -220,42 +225,43 @@ public final class Jobs implements JobAdmin {
             tick++;
             long stepCount =
                     (long) perSecond * tick / TICKS_PER_SECOND - (long) perSecond * (tick - 1) / TICKS_PER_SECOND;
-            for (long i = 0; i < stepCount; i++) {
-                if (stopRequested) {
-                    return State.STOPPED;
-                }
-                if (!step()) {
+            for (long end = attempted() + stepCount; attempted() < end && !stopRequested; ) {
+                if (!perform(end - attempted())) {
                     return State.DONE;
                 }
             }
             return stopRequested ? State.STOPPED : State.RUNNING;
         }
 
-        private boolean step() {
-            @Nullable String problem = null;
-            boolean hasMore = true;
+        private synchronized long attempted() {
+            return done + failed;
+        }
+
+        private boolean perform(long countMax) {
             try {
-                hasMore = work.step();
+                return work.perform(countMax, subject -> record(subject, null));
             } catch (RuntimeException failure) {
-                problem = rejection.apply(failure);
+                String problem = rejection.apply(failure);
                 if (problem == null) {
                     throw failure;
                 }
+                record(work.rejectedSubject(), problem);
+                return true;
             }
-            synchronized (this) {
-                if (problem != null) {
-                    failed++;
-                    if (failures.size() < FAILURES_MAX) {
-                        failures.add(problem);
-                    }
-                } else if (hasMore) {
-                    done++;
-                }
-                if (hasMore && outcomes.size() < OUTCOMES_MAX) {
-                    outcomes.add(new StepOutcome(work.subject(), problem, label.get()));
+        }
+
+        private synchronized void record(String subject, @Nullable String problem) {
+            if (problem == null) {
+                done++;
+            } else {
+                failed++;
+                if (failures.size() < FAILURES_MAX) {
+                    failures.add(problem);
                 }
             }
-            return hasMore;
+            if (outcomes.size() < OUTCOMES_MAX) {
+                outcomes.add(new StepOutcome(subject, problem, label.get()));
+            }
         }
     }
 

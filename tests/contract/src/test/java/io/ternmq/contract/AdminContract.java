@@ -244,6 +244,42 @@ abstract class AdminContract extends TopicContract {
     }
 
     @Test
+    void manyDeadLettersAreRetriedOnceEachBesideSomeThatAreResolvedOrHaveLostTheirTopic() {
+        String gone = topic + "-gone";
+        mq.admin().putTopic(gone, 1);
+        mq.admin().putTopic(topic, 1);
+        List<String> bodies = IntStream.range(0, 120).mapToObj(i -> "m" + i).toList();
+        for (List<String> half : List.of(bodies.subList(0, 60), bodies.subList(60, 120))) {
+            deadLetter(topic, half);
+            deadLetter(gone, List.of("lost"));
+        }
+        DeadLetterQueue dead = mq.admin().deadLetters(group);
+        dead.retry(dead.browse(MessageSelection.ALL.text("m30")).toList().get(0).handle());
+        mq.admin().deleteTopic(gone);
+
+        assertRejected(dead::retryAll, "119 were retried and 2 were not");
+
+        List<String> again = new CopyOnWriteArrayList<>();
+        mq.consumer(group).on(topic, message -> again.add(message.text())).start();
+        await().untilAsserted(() -> assertThat(again).containsExactlyInAnyOrderElementsOf(bodies));
+        assertThat(dead.unresolved()).isEqualTo(2);
+    }
+
+    private void deadLetter(String from, List<String> bodies) {
+        mq.send(bodies.stream().map(body -> Message.to(from).body(body)).toList());
+        DeadLetterQueue dead = mq.admin().deadLetters(group);
+        long expected = dead.unresolved() + bodies.size();
+        try (var unused = mq.consumer(group)
+                .on(from, message -> {
+                    throw new IllegalStateException("no stock");
+                })
+                .retry(Retry.classic().attempts(1))
+                .start()) {
+            await().until(() -> dead.unresolved() == expected);
+        }
+    }
+
+    @Test
     void aLookupByKeyIsNotShortenedByLargeBodies() {
         List<Integer> sizes = List.of(1_500_000, 1_500_000, 1_500_000, 10);
         sizes.forEach(size -> mq.send(Message.to(topic).key("k").body(new byte[size])));

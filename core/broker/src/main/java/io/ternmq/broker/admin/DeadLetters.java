@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -134,48 +135,69 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
     }
 
     @Override
-    protected ResendResult resend(Resend resend, long offset) {
+    protected void resend(Resend resend, List<Long> offsets, Consumer<ResendResult> results) {
         redriveLock.lock();
         try {
             Topic dead = topic(resend.group());
-            MessageRecord record = read(dead.queueNo(0), offset);
-            if (record == null) {
-                return ResendResult.MISSING;
-            }
-            long position = firstPosition(dead.queueNo(0), offset, record.position());
-            if (resend.skipsMarked() && marks(dead).isRedriven(offset, position)) {
-                return ResendResult.MARKED;
-            }
-            String topic = resend.topic(
-                    ResentProperties.originTopic(record::property),
-                    name -> shard.catalog().topic(name) != null,
-                    DeletedTopics.of(shard.broker().catalog()).containsOriginOf(record));
-            Map<String, String> added = new HashMap<>();
-            added.put(PropertyNames.REDRIVEN_FROM, MessageViews.offsetId(record, shard));
-            if (resend.isRetry()) {
-                // The retry must name the topic that the group consumes.
-                String source = ResentProperties.deadLetterSource(record::property);
-                added.put(PropertyNames.RETRY_TOPIC, source == null ? topic : source);
-                if (source != null) {
-                    added.put(PropertyNames.DEAD_LETTER_ORIGIN_TOPIC, topic);
-                    putIfAbsent(
-                            TopicTemplate.deadLetterTopic(Names.groupOf(source))); // a purge has deleted it, perhaps
+            RedriveMarks marks = marks(dead);
+            var sends = new SendSequence();
+            for (long offset : offsets) {
+                ResendResult result;
+                try {
+                    result = start(resend, dead, offset, marks, sends);
+                } catch (RuntimeException failure) {
+                    if (sends.isEmpty()) {
+                        throw failure;
+                    }
+                    break; // it fails again as the first of the next call
                 }
-                added.put(
-                        PropertyNames.ORIGIN_MESSAGE_ID,
-                        Objects.requireNonNullElse(record.property(PropertyNames.ORIGIN_MESSAGE_ID), ""));
+                if (result != ResendResult.SENT && sends.isEmpty()) {
+                    results.accept(result);
+                } else if (result != ResendResult.SENT || !sends.hasCapacity()) {
+                    break;
+                }
             }
-            ResendRequest original = ResendRequest.of(record, resend.isRetry() ? retryTopic(resend.group()) : topic);
-            ResendRequest copy =
-                    original.edited(resend.edit().body(), resend.edit().properties());
-            // An unchanged retry is part of consuming, which a quota must not stop.
-            InternalProducer producer =
-                    resend.isRetry() && copy.hasContentOf(original) ? shard.producer() : shard.payingProducer();
-            producer.send(copy.with(null, added).with(mark(dead, offset, position)));
-            return ResendResult.SENT;
+            sends.await(() -> results.accept(ResendResult.SENT));
         } finally {
             redriveLock.unlock();
         }
+    }
+
+    /** Adds a dead letter's copy to the sends and its mark to the marks, unless it is skipped. */
+    private ResendResult start(Resend resend, Topic dead, long offset, RedriveMarks marks, SendSequence sends) {
+        MessageRecord record = read(dead.queueNo(0), offset);
+        if (record == null) {
+            return ResendResult.MISSING;
+        }
+        long position = firstPosition(dead.queueNo(0), offset, record.position());
+        if (resend.skipsMarked() && marks.isRedriven(offset, position)) {
+            return ResendResult.MARKED;
+        }
+        String topic = resend.topic(
+                ResentProperties.originTopic(record::property),
+                name -> shard.catalog().topic(name) != null,
+                DeletedTopics.of(shard.broker().catalog()).containsOriginOf(record));
+        Map<String, String> added = new HashMap<>();
+        added.put(PropertyNames.REDRIVEN_FROM, MessageViews.offsetId(record, shard));
+        if (resend.isRetry()) {
+            // The retry must name the topic that the group consumes.
+            String source = ResentProperties.deadLetterSource(record::property);
+            added.put(PropertyNames.RETRY_TOPIC, source == null ? topic : source);
+            if (source != null) {
+                added.put(PropertyNames.DEAD_LETTER_ORIGIN_TOPIC, topic);
+                putIfAbsent(TopicTemplate.deadLetterTopic(Names.groupOf(source))); // a purge has deleted it, perhaps
+            }
+            added.put(
+                    PropertyNames.ORIGIN_MESSAGE_ID,
+                    Objects.requireNonNullElse(record.property(PropertyNames.ORIGIN_MESSAGE_ID), ""));
+        }
+        ResendRequest original = ResendRequest.of(record, resend.isRetry() ? retryTopic(resend.group()) : topic);
+        ResendRequest copy = original.edited(resend.edit().body(), resend.edit().properties());
+        // An unchanged retry is part of consuming, which a quota must not stop.
+        InternalProducer producer =
+                resend.isRetry() && copy.hasContentOf(original) ? shard.producer() : shard.payingProducer();
+        sends.start(producer, copy.with(null, added).with(mark(dead, marks, offset, position)));
+        return ResendResult.SENT;
     }
 
     /** Returns the group's retry topic, which every kind of consumer reads, and creates it if it is missing. */
@@ -190,8 +212,7 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
         return config.name();
     }
 
-    private AppendRule mark(Topic dead, long offset, long position) {
-        RedriveMarks marks = marks(dead);
+    private AppendRule mark(Topic dead, RedriveMarks marks, long offset, long position) {
         raiseFloor(dead, marks);
         if (offset > marks.floor() && !marks.hasCapacity()) {
             shard.broker().memory().limits().hit(LimitKind.REDRIVEN_DEAD_LETTERS, dead.name());

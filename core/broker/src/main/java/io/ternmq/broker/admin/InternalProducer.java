@@ -106,17 +106,12 @@ public final class InternalProducer implements Client {
         var unused = ShardAccess.awaitChange(arrival(accepted).exceptionally(late -> accepted));
     }
 
-    private record Accepted(String id, ForwardQueues.StoredAt stored) {}
+    record Accepted(String id, ForwardQueues.StoredAt stored) {}
 
     private Accepted accept(ProduceRequest produceRequest) {
         for (int redirects = 0; ; redirects++) {
-            CompletableFuture<Accepted> stored = new CompletableFuture<>();
-            Callback<Accepted> callback = Callback.of(stored::complete, stored::completeExceptionally);
-            int shard = broker.shardNumber();
-            produceService.send(
-                    this, produceRequest, ProduceCallback.mapping(callback, messages -> accepted(messages, shard)));
             try {
-                return ShardAccess.awaitChange(stored);
+                return ShardAccess.awaitChange(start(produceRequest));
             } catch (RejectedException rejection) {
                 if (rejection.errorCode() != ErrorCode.STALE_ROUTE || redirects == REDIRECTS_MAX) {
                     throw rejection;
@@ -124,6 +119,16 @@ public final class InternalProducer implements Client {
                 LockSupport.parkNanos(REDIRECT_NS);
             }
         }
+    }
+
+    /** Makes one attempt. The future completes when this shard has committed the message. */
+    CompletableFuture<Accepted> start(ProduceRequest produceRequest) {
+        CompletableFuture<Accepted> stored = new CompletableFuture<>();
+        Callback<Accepted> callback = Callback.of(stored::complete, stored::completeExceptionally);
+        int shard = broker.shardNumber();
+        produceService.send(
+                this, produceRequest, ProduceCallback.mapping(callback, messages -> accepted(messages, shard)));
+        return stored;
     }
 
     private static Accepted accepted(StoredMessages messages, int shard) {
@@ -135,7 +140,8 @@ public final class InternalProducer implements Client {
                         shard, isWaiting ? record.queueId() : messages.queueId(0), messages.offset(0), isWaiting));
     }
 
-    private CompletableFuture<ForwardQueues.StoredAt> arrival(ForwardQueues.StoredAt stored) {
+    /** The future completes when the message is in its partition, which may be in another shard. */
+    CompletableFuture<ForwardQueues.StoredAt> arrival(ForwardQueues.StoredAt stored) {
         return stored.isWaiting()
                 ? broker.arrivals().await(stored.queueId(), stored.offset())
                 : CompletableFuture.completedFuture(stored);

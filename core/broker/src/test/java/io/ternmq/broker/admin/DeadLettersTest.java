@@ -1,11 +1,13 @@
 package io.ternmq.broker.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.ternmq.admin.DeadLetterAdmin.Batch;
 import io.ternmq.admin.DeadLetterAdmin.Summary;
+import io.ternmq.admin.JobAdmin.StepOutcome;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.SentMessage;
 import io.ternmq.broker.core.Broker;
@@ -18,12 +20,17 @@ import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardSettings;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.AppendRule;
+import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
+import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
 import java.io.IOException;
@@ -150,6 +157,65 @@ class DeadLettersTest {
 
     private MessageView firstOf(String topic) {
         return call(admin -> admin.messages().byKey(topic, "k", 1, 0)).get(0);
+    }
+
+    @Test
+    void aBatchSendsAndMarksEveryDeadLetterExceptThoseThatFail() {
+        call(admin -> admin.topics().put(TopicConfig.of("orders", 1)));
+        call(admin -> admin.topics().put(new TopicConfig("closed", 1, 1, Permission.READ, false, Map.of())));
+        call(admin -> admin.topics().put(TopicConfig.of(Names.deadLetterTopic(GROUP), 1)));
+        for (String origin : List.of("orders", "orders", "gone", "orders", "closed", "orders")) {
+            send(Names.deadLetterTopic(GROUP), Map.of(PropertyNames.DEAD_LETTER_ORIGIN_TOPIC, origin), 10);
+        }
+
+        var batch = new Batch(List.of(0L, 1L, 2L, 3L, 3L, 9L, 5L, 4L));
+        List<StepOutcome> outcomes = call(admin -> admin.deadLetters().redriveAt(GROUP, batch));
+
+        assertThat(outcomes)
+                .extracting(outcome -> outcome.subject() + " " + outcome.problem())
+                .containsExactly(
+                        "0 null",
+                        "1 null",
+                        "2 topic 'gone' does not exist",
+                        "3 null",
+                        "3 it was redriven before",
+                        "9 it no longer exists",
+                        "5 null");
+
+        assertThat(messageCount("orders")).isEqualTo(4);
+        assertThat(call(admin -> admin.deadLetters().read(GROUP, 0, true, 10, 0))
+                        .items())
+                .extracting(letter -> letter.message().offset())
+                .containsExactly(2L, 4L);
+    }
+
+    @Test
+    void aSequenceOfSendsEndsAtTheFirstThatTheShardRejects() {
+        call(admin -> admin.topics().put(TopicConfig.of("orders", 1)));
+        AppendRule rejecting = new AppendRule() {
+            @Override
+            public boolean admits(Command command, Decision decision) {
+                command.reject(ErrorCode.ILLEGAL, "not this one");
+                return false;
+            }
+
+            @Override
+            public void appended(EncodedMessage message, Decision decision) {}
+        };
+        InternalProducer producer = call(admin -> admin.shard().producer());
+        var message = new ResendRequest("orders", Map.of(), new byte[10], 0, 0, nowMs());
+        var sends = new SendSequence();
+        List.of(message, message.with(rejecting), message).forEach(each -> sends.start(producer, each));
+        var reported = new AtomicLong();
+
+        assertThatThrownBy(() -> sends.await(reported::incrementAndGet)).hasMessageContaining("not this one");
+
+        assertThat(reported).hasValue(1);
+        assertThat(messageCount("orders")).isEqualTo(1);
+    }
+
+    private long messageCount(String topic) {
+        return call(admin -> admin.shard().messageCount(admin.shard().topic(topic)));
     }
 
     private void redrive(Long... offsets) {

@@ -11,6 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -57,12 +58,16 @@ class JobsTest {
     private JobAdmin.Job run(BooleanSupplier step) {
         long id = jobs.start("test", "billing", 3, 1_000, null, new Jobs.Work() {
                     @Override
-                    public boolean step() {
-                        return step.getAsBoolean();
+                    public boolean perform(long countMax, Consumer<String> done) {
+                        boolean isPerformed = step.getAsBoolean();
+                        if (isPerformed) {
+                            done.accept("message");
+                        }
+                        return isPerformed;
                     }
 
                     @Override
-                    public String subject() {
+                    public String rejectedSubject() {
                         return "message";
                     }
 

@@ -15,8 +15,8 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -128,21 +128,23 @@ final class DatabaseDeadLetterAdmin extends DeadLetterRules<TopicState> {
     }
 
     @Override
-    protected ResendResult resend(Resend resend, long offset) {
-        return resend(resend, offset, entry -> true);
+    protected void resend(Resend resend, List<Long> offsets, Consumer<ResendResult> results) {
+        List<LogEntry> letters = context.rows().leadingEntries(range(topic(resend.group())), offsets);
+        if (letters.isEmpty()) {
+            results.accept(ResendResult.MISSING);
+        } else {
+            resender.resolve(letters, resend, results);
+        }
     }
 
     @Override
-    protected ResendResult resend(Resend resend, MessageView letter) {
-        return resend(resend, letter.offset(), entry -> entry.offsetId().equals(letter.offsetId()));
-    }
-
-    private ResendResult resend(Resend resend, long offset, Predicate<LogEntry> isExpected) {
-        return context.rows()
-                .entry(range(topic(resend.group())), offset)
-                .filter(isExpected)
-                .map(entry -> resender.resolve(entry, resend) ? ResendResult.SENT : ResendResult.MARKED)
-                .orElse(ResendResult.MISSING);
+    protected void resend(Resend resend, MessageView letter, Consumer<ResendResult> result) {
+        context.rows()
+                .entry(range(topic(resend.group())), letter.offset())
+                .filter(entry -> entry.offsetId().equals(letter.offsetId()))
+                .ifPresentOrElse(
+                        entry -> resender.resolve(List.of(entry), resend, result),
+                        () -> result.accept(ResendResult.MISSING));
     }
 
     @Override

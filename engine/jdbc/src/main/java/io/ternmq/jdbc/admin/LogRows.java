@@ -113,10 +113,24 @@ record LogRows(AdminSql sql) {
     }
 
     Optional<LogEntry> entry(LogRange range, long offset) {
-        return offset < range.begin() || offset >= range.end()
-                ? Optional.empty()
-                : entries(new Window(range, offset, offset + 1), false, 1, null).stream()
-                        .findFirst();
+        return leadingEntries(range, List.of(offset)).stream().findFirst();
+    }
+
+    /** Returns the entries of as many of the first offsets as ascend, exist, and are found by one statement. */
+    List<LogEntry> leadingEntries(LogRange range, List<Long> offsets) {
+        long first = offsets.get(0);
+        if (first < range.begin() || first >= range.end()) {
+            return List.of();
+        }
+        var window = new Window(range, first, Math.min(range.end() - 1, Collections.max(offsets)) + 1);
+        List<LogEntry> leading = new ArrayList<>();
+        for (LogEntry entry : entries(window, false, offsets.size(), null)) {
+            if (entry.offset() == offsets.get(leading.size())
+                    && range.table(entry.offset()).equals(range.table(first))) {
+                leading.add(entry);
+            }
+        }
+        return leading;
     }
 
     /** Adds the bodies. Leaves out a message that retention or a failover has removed since its entry was read. */

@@ -7,6 +7,7 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.SentMessage;
 import io.ternmq.admin.common.DeadLetterRules;
+import io.ternmq.admin.common.DeadLetterRules.ResendResult;
 import io.ternmq.admin.common.SearchRules;
 import io.ternmq.engine.Futures;
 import io.ternmq.engine.StaleRouteException;
@@ -14,6 +15,7 @@ import io.ternmq.jdbc.consume.DeadLetterCopy;
 import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.send.RouteMark;
+import io.ternmq.jdbc.send.WaitingMessages;
 import io.ternmq.jdbc.sql.AppendPosition;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
@@ -31,6 +33,8 @@ import io.ternmq.protocol.message.ReservedProperties;
 import io.ternmq.runtime.message.MessageIds;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,6 +42,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Resends stored messages, without the properties that earlier deliveries added. Thread-safe. */
 final class Resender {
@@ -50,6 +56,7 @@ final class Resender {
             PropertyNames.PRIORITY);
 
     private static final int REDIRECTS_MAX = 8;
+    private static final int BATCH_BYTES_MAX = 256 << 10;
 
     private final AdminContext context;
     private final MessageIds ids;
@@ -81,50 +88,146 @@ final class Resender {
     }
 
     /**
-     * Resends a dead letter with the same message id, and marks it as resolved in the same transaction.
+     * Resends the first of these dead letters with their message ids, and marks them as resolved in the same transaction.
      *
-     * @return false if the dead letter was already resolved, and was therefore skipped
+     * @param letters of one log table, in ascending order
+     * @param results gets the result of each in turn; an exception concerns the next one
      */
-    boolean resolve(LogEntry dead, DeadLetterRules.Resend resend) {
-        MessageAdmin.Edit edit = resend.edit();
-        String topic = resend.topic(
+    void resolve(List<LogEntry> letters, DeadLetterRules.Resend resend, Consumer<ResendResult> results) {
+        LogEntry first = letters.get(0);
+        String source = source(first, resend);
+        if (source != null) {
+            results.accept(result(retryInDeadLetterTopic(first, resend, source, copyForSource(first, resend))));
+            return;
+        }
+        JdbcTopic target = target(topic(first, resend));
+        List<LogEntry> batch = leadingLike(letters, target, resend);
+        Map<Long, byte[]> bodies = new HashMap<>();
+        if (resend.edit().body() == null) {
+            context.rows().views(batch, Integer.MAX_VALUE).forEach(view -> bodies.put(view.offset(), view.body()));
+        }
+        List<WaitingMessages.Routed> copies = new ArrayList<>();
+        for (LogEntry dead : batch) {
+            try {
+                Map<String, String> properties = copyProperties(dead, resend);
+                byte[] body = Objects.requireNonNullElseGet(bodies.get(dead.offset()), () -> body(dead, resend.edit()));
+                copies.add(new WaitingMessages.Routed(
+                        target.route(selector, properties).id(),
+                        MessageRows.create(dead.row().id(), dead.row().sentMs(), properties, body),
+                        RouteMark.of(target.routeSize(properties))));
+            } catch (RuntimeException failure) {
+                if (copies.isEmpty()) {
+                    throw failure;
+                }
+                break; // it fails again as the first of the next call
+            }
+        }
+        store(batch.subList(0, copies.size()), copies, resend, results);
+    }
+
+    /** Returns the first dead letter, and those after it that come from the topic and fit into a small statement. */
+    private static List<LogEntry> leadingLike(List<LogEntry> letters, JdbcTopic target, DeadLetterRules.Resend resend) {
+        LogEntry first = letters.get(0);
+        int count = 1;
+        for (long bytes = bytes(first); count < letters.size(); count++) {
+            LogEntry next = letters.get(count);
+            bytes += bytes(next);
+            if (bytes > BATCH_BYTES_MAX || source(next, resend) != null || !comesFrom(target, next)) {
+                break;
+            }
+        }
+        return letters.subList(0, count);
+    }
+
+    private static long bytes(LogEntry dead) {
+        return dead.bodyBytes()
+                + dead.row().all().entrySet().stream()
+                        .mapToLong(property -> property.getKey().length()
+                                + (long) property.getValue().length())
+                        .sum();
+    }
+
+    /** A deleted topic of the same name had other partitions. */
+    private static boolean comesFrom(JdbcTopic topic, LogEntry dead) {
+        OptionalInt origin = JdbcTopics.originPart(dead.row().all());
+        return topic.name().equals(ResentProperties.originTopic(dead::property))
+                && (origin.isEmpty() || topic.parts().stream().anyMatch(part -> part.id() == origin.getAsInt()));
+    }
+
+    private void store(
+            List<LogEntry> letters,
+            List<WaitingMessages.Routed> copies,
+            DeadLetterRules.Resend resend,
+            Consumer<ResendResult> results) {
+        Optional<ResendResult> ofAll = context.sql()
+                .call(connection -> SqlTransaction.run(connection, open -> markAndJoin(open, letters, copies, resend)));
+        context.parts().mover().expect();
+        for (int i = 0; i < letters.size(); i++) {
+            if (ofAll.isPresent()) {
+                results.accept(ofAll.get());
+            } else {
+                store(letters.subList(i, i + 1), copies.subList(i, i + 1), resend, results);
+            }
+        }
+    }
+
+    /** Changes nothing and returns empty if the dead letters would have different results. */
+    private Optional<ResendResult> markAndJoin(
+            Connection transaction,
+            List<LogEntry> letters,
+            List<WaitingMessages.Routed> copies,
+            DeadLetterRules.Resend resend)
+            throws SQLException {
+        List<Long> offsets = letters.stream().map(LogEntry::offset).toList();
+        int added = ResolvedMarks.add(
+                transaction, context.parts().dialect(), letters.get(0).range().id(), offsets);
+        if (letters.size() == 1) {
+            requireStored(transaction, letters.get(0));
+        } else if ((added > 0 && added < letters.size()) || !areStored(transaction, letters)) {
+            transaction.rollback();
+            return Optional.empty();
+        }
+        boolean sends = added > 0 || !resend.skipsMarked();
+        if (sends) {
+            context.parts().waiting().join(transaction, copies, "");
+        }
+        return Optional.of(result(sends));
+    }
+
+    private static ResendResult result(boolean isSent) {
+        return isSent ? ResendResult.SENT : ResendResult.MARKED;
+    }
+
+    private String topic(LogEntry dead, DeadLetterRules.Resend resend) {
+        return resend.topic(
                 ResentProperties.originTopic(dead::property),
                 name -> context.catalog().find(name).isPresent(),
                 isOriginDeleted(dead));
-        Map<String, String> properties = properties(dead, edit);
+    }
+
+    /** Returns the dead-letter topic that the group has consumed, if a retry must go there. */
+    private static @Nullable String source(LogEntry dead, DeadLetterRules.Resend resend) {
+        return resend.isRetry() ? ResentProperties.deadLetterSource(dead::property) : null;
+    }
+
+    private static Map<String, String> copyProperties(LogEntry dead, DeadLetterRules.Resend resend) {
+        Map<String, String> properties = properties(dead, resend.edit());
         properties.put(PropertyNames.REDRIVEN_FROM, dead.offsetId());
         if (resend.isRetry()) {
             properties.put(PropertyNames.RETRY_GROUP, resend.group());
-            String source = ResentProperties.deadLetterSource(dead::property);
-            if (source != null) {
-                properties.put(PropertyNames.RETRY_TOPIC, topic);
-                String origin = JdbcTopics.origin(dead.row().all());
-                if (origin != null) {
-                    properties.put(PropertyNames.DEAD_LETTER_ORIGIN_MESSAGE_ID, origin);
-                }
-                NewMessage copy =
-                        MessageRows.create(dead.row().id(), dead.row().sentMs(), properties, body(dead, edit));
-                return retryInDeadLetterTopic(dead, resend, source, copy);
-            }
         }
-        JdbcTopic target = target(topic);
-        int part = target.route(selector, properties).id();
-        NewMessage copy = MessageRows.create(dead.row().id(), dead.row().sentMs(), properties, body(dead, edit));
-        Dialect dialect = context.parts().dialect();
+        return properties;
+    }
 
-        boolean isSent = context.sql().call(connection -> {
-            return SqlTransaction.run(connection, open -> {
-                boolean sends =
-                        ResolvedMarks.add(open, dialect, dead.range().id(), dead.offset()) || !resend.skipsMarked();
-                requireStored(open, dead);
-                if (sends) {
-                    context.parts().waiting().join(open, part, copy, RouteMark.of(target.routeSize(properties)), "");
-                }
-                return sends;
-            });
-        });
-        context.parts().mover().expect();
-        return isSent;
+    private NewMessage copyForSource(LogEntry dead, DeadLetterRules.Resend resend) {
+        String topic = topic(dead, resend);
+        Map<String, String> properties = copyProperties(dead, resend);
+        properties.put(PropertyNames.RETRY_TOPIC, topic);
+        String origin = JdbcTopics.origin(dead.row().all());
+        if (origin != null) {
+            properties.put(PropertyNames.DEAD_LETTER_ORIGIN_MESSAGE_ID, origin);
+        }
+        return MessageRows.create(dead.row().id(), dead.row().sentMs(), properties, body(dead, resend.edit()));
     }
 
     /**
@@ -164,12 +267,27 @@ final class Resender {
 
     /** The mark of a dead letter that a failover has lost would resolve the next one at that offset. */
     private void requireStored(Connection transaction, LogEntry dead) throws SQLException {
-        LogRange range = dead.range();
-        String select = "SELECT stored_at FROM " + range.table(dead.offset()) + " WHERE part = ? AND pos = ?";
-        Optional<Long> storedMs = context.parts().dialect().number(transaction, select, range.id(), dead.offset());
-        if (!storedMs.equals(Optional.of(dead.row().storedMs()))) {
-            throw SearchRules.unknownMessage(range.topic(), dead.offsetId());
+        if (!areStored(transaction, List.of(dead))) {
+            throw SearchRules.unknownMessage(dead.range().topic(), dead.offsetId());
         }
+    }
+
+    private boolean areStored(Connection transaction, List<LogEntry> letters) throws SQLException {
+        LogEntry first = letters.get(0);
+        String select = "SELECT pos, stored_at FROM " + first.range().table(first.offset())
+                + " WHERE part = ? AND pos >= ? AND pos <= ?";
+        Set<List<Long>> stored = Set.copyOf(context.parts()
+                .dialect()
+                .queryByIndex(
+                        transaction,
+                        select,
+                        row -> List.of(row.getLong(1), row.getLong(2)),
+                        first.range().id(),
+                        first.offset(),
+                        letters.get(letters.size() - 1).offset()));
+        return letters.stream()
+                .allMatch(dead ->
+                        stored.contains(List.of(dead.offset(), dead.row().storedMs())));
     }
 
     private boolean isOriginDeleted(LogEntry dead) {

@@ -15,6 +15,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -236,20 +238,25 @@ public final class WaitingMessages {
      * @param half empty unless the row must stay out of the log
      */
     public void join(Connection connection, int part, NewMessage message, RouteMark route, String half) {
-        dialect.checkSize(List.of(message));
-        String insert = "INSERT INTO tern_waiting (part, asked, half, due, id, sent_at, props, body)"
-                + " VALUES (?, ?, NULLIF(?, ''), $now, ?, ?, ?, ?)";
+        join(connection, List.of(new Routed(part, message, route)), half);
+    }
+
+    /** A message with its partition. */
+    public record Routed(int part, NewMessage message, RouteMark route) {}
+
+    /** Stores several messages likewise, with one statement. */
+    public void join(Connection connection, List<Routed> messages, String half) {
+        dialect.checkSize(messages.stream().map(Routed::message).toList());
+        List<@Nullable Object> values = new ArrayList<>();
+        for (Routed each : messages) {
+            NewMessage row = each.message;
+            values.addAll(Arrays.asList(
+                    each.part, each.route.column(), half, row.id(), row.sentMs(), row.props(), row.body()));
+        }
+        String insert = "INSERT INTO tern_waiting (part, asked, half, due, id, sent_at, props, body) VALUES "
+                + String.join(", ", Collections.nCopies(messages.size(), "(?, ?, NULLIF(?, ''), $now, ?, ?, ?, ?)"));
         try {
-            dialect.update(
-                    connection,
-                    insert,
-                    part,
-                    route.column(),
-                    half,
-                    message.id(),
-                    message.sentMs(),
-                    message.props(),
-                    message.body());
+            dialect.update(connection, insert, values.toArray());
         } catch (SQLException e) {
             throw SqlFailures.of("sending within a transaction", e);
         }

@@ -3,6 +3,9 @@ package io.ternmq.jdbc.topic;
 import io.ternmq.jdbc.sql.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** The rows of {@code tern_once} that record which dead letters need no more attention. */
 public final class ResolvedMarks {
@@ -14,12 +17,18 @@ public final class ResolvedMarks {
 
     /** Returns false if the dead letter was resolved already. */
     public static boolean add(Connection connection, Dialect dialect, int part, long offset) throws SQLException {
-        return dialect.insertIfAbsent(
+        return add(connection, dialect, part, List.of(offset)) > 0;
+    }
+
+    /** Returns how many of the dead letters were not resolved yet. */
+    public static int add(Connection connection, Dialect dialect, int part, List<Long> offsets) throws SQLException {
+        String rows = String.join(", ", Collections.nCopies(offsets.size(), "(?, ?, ?, $now)"));
+        return dialect.update(
                 connection,
-                "INSERT INTO tern_once (grp, part, pos, since) VALUES (?, ?, ?, $now)",
-                GROUP,
-                part,
-                offset);
+                dialect.ignoringDuplicates("INSERT INTO tern_once (grp, part, pos, since) VALUES " + rows),
+                offsets.stream()
+                        .flatMap(offset -> Stream.<Object>of(GROUP, part, offset))
+                        .toArray());
     }
 
     /** Returns the offset of the first dead letter that is not resolved, or else the end offset. */
