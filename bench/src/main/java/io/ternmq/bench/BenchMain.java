@@ -40,6 +40,7 @@ import io.ternmq.bench.throughput.GrowthLoad;
 import io.ternmq.bench.throughput.KeysLoad;
 import java.util.Arrays;
 import java.util.List;
+import jdk.jfr.FlightRecorder;
 
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
@@ -66,6 +67,9 @@ public final class BenchMain {
         } catch (Exception failure) {
             failure.printStackTrace();
             status = FAILED;
+        }
+        if (FlightRecorder.isInitialized()) {
+            System.exit(status); // a shutdown hook writes the profile
         }
         // RocketMQ's client leaves non-daemon threads that would keep the process alive.
         Runtime.getRuntime().halt(status);

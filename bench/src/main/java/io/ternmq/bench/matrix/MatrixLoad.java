@@ -23,8 +23,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import jdk.jfr.FlightRecorder;
-import jdk.jfr.Recording;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,9 +82,6 @@ public final class MatrixLoad {
                 JavaColumn java = queue == null ? null : new JavaColumn(queue);
                 run(client(queue, java), java, new CpuMeter(pids, () -> 0));
             }
-        }
-        if (FlightRecorder.isInitialized()) { // this process halts without the hook that writes a profile
-            FlightRecorder.getFlightRecorder().getRecordings().forEach(Recording::stop);
         }
         return 0;
     }
