@@ -196,10 +196,15 @@ public final class NextTimers extends OutcomeCommand<NextTimers.Found> {
             return 1;
         }
         int keyTagHash = new TimerKey(query.topic(), query.uniqueKey(), 0).tagHash(0);
-        for (int i = 0; i < entries.count(); i++) {
-            boolean mayMatch = query.uniqueKey().isEmpty() || TimerKey.isSameKey(entries.tagHash(i), keyTagHash);
-            if (mayMatch && isPending(timers, slot, entries, i)) {
-                read(queueNo, entries.offset(i), DeletedTopics.of(decision.state()), scratch);
+        DeletedTopics deleted = DeletedTopics.of(decision.state());
+        int runStart = 0;
+        for (int i = 0; i <= entries.count(); i++) {
+            boolean isWanted = i < entries.count()
+                    && (query.uniqueKey().isEmpty() || TimerKey.isSameKey(entries.tagHash(i), keyTagHash))
+                    && isPending(timers, slot, entries, i);
+            if (!isWanted) {
+                read(queueNo, entries.firstOffset() + runStart, entries.firstOffset() + i, deleted, scratch);
+                runStart = i + 1;
             }
         }
         offset = entries.firstOffset() + entries.count();
@@ -217,22 +222,33 @@ public final class NextTimers extends OutcomeCommand<NextTimers.Found> {
         return !entries.isHole(i) && !(isHand && timers.hasFired(placedMs, entries.offset(i)));
     }
 
-    private void read(int queueNo, long at, DeletedTopics deleted, ReadScratch scratch) {
-        reads++;
-        reader.read(
-                queueNo,
-                at,
-                ReadLimits.ONE,
-                TagFilter.ALL,
-                (buffer, index, length, found) -> {
-                    if (found == at
-                            && TimerKey.isFor(query.topic(), record.wrap(buffer, index, length))
-                            && !deleted.contains(record)) {
-                        add(pending(record, TimerKey.of(record), true));
-                    }
-                    return true;
-                },
-                scratch);
+    /** Reads consecutive timers together, because neighbours in the log then share one read of the file. */
+    private void read(int queueNo, long from, long to, DeletedTopics deleted, ReadScratch scratch) {
+        reads += (int) (to - from);
+        for (long next = from; next < to; ) {
+            int count = (int) (to - next);
+            ReadResult result = reader.read(
+                    queueNo,
+                    next,
+                    new ReadLimits(count, SOME.bytesMax(), count),
+                    TagFilter.ALL,
+                    (buffer, index, length, found) -> {
+                        record.wrap(buffer, index, length);
+                        if (found < to
+                                && !isTooLate(TimerKey.dueMsOf(record))
+                                && TimerKey.isFor(query.topic(), record)
+                                && !deleted.contains(record)) {
+                            add(pending(record, TimerKey.of(record), true));
+                        }
+                        return true;
+                    },
+                    scratch);
+            next = Math.max(next + 1, result.nextOffset());
+        }
+    }
+
+    private boolean isTooLate(long dueMs) {
+        return nearest.size() >= query.countMax() && dueMs > nearest.last().dueMs();
     }
 
     /** Scans one delay level, whose messages are due in the order in which they were stored. */
@@ -249,8 +265,7 @@ public final class NextTimers extends OutcomeCommand<NextTimers.Found> {
                 (buffer, index, length, offset) -> {
                     record.wrap(buffer, index, length);
                     TimerKey key = TimerKey.of(record).due(record.storeTimestamp() + delayMs);
-                    isLater[0] = nearest.size() >= query.countMax()
-                            && key.dueMs() > nearest.last().dueMs();
+                    isLater[0] = isTooLate(key.dueMs());
                     if (!isLater[0]) {
                         reads++;
                         if (!DeletedTopics.of(decision.state()).contains(record)) {

@@ -27,7 +27,11 @@ public record TimerKey(String topic, String uniqueKey, long dueMs) {
         return new TimerKey(
                 Objects.requireNonNullElse(record.property(PropertyNames.REAL_TOPIC), ""),
                 Objects.requireNonNullElse(record.property(PropertyNames.UNIQUE_KEY), ""),
-                MessageProperties.number(record.property(PropertyNames.TIMER_OUT_MS), 0));
+                dueMsOf(record));
+    }
+
+    static long dueMsOf(MessageRecord record) {
+        return MessageProperties.number(record.property(PropertyNames.TIMER_OUT_MS), 0);
     }
 
     /**

@@ -22,10 +22,12 @@ record WaitingRows(AdminContext context) {
     private static final long PROPERTIES_BYTES_MAX = 16 << 20;
 
     /** The maximum number of pages of delayed messages that one search examines, soonest first. */
-    private static final int WINDOWS_MAX = 20;
+    private static final int WINDOWS_MAX = 22;
 
     private static final int PAGE_BYTES_MAX = 1 << 20;
-    private static final int WINDOW = 50_000;
+
+    /** The sizes of those pages, of which the last repeats. Finding a page's end costs as much as its size. */
+    private static final List<Integer> WINDOWS = List.of(250, 4_000, 50_000);
 
     private static final String TABLES =
             " FROM tern_waiting w JOIN tern_part p ON p.id = w.part JOIN tern_topic t ON t.id = p.topic";
@@ -170,9 +172,10 @@ record WaitingRows(AdminContext context) {
         List<Waiting> found = new ArrayList<>();
         long fromMs = context.nowMs();
         for (int i = 0; i < WINDOWS_MAX && fromMs < Long.MAX_VALUE && found.size() < countMax; i++) {
+            int window = WINDOWS.get(Math.min(i, WINDOWS.size() - 1));
             long toMs = context
                     .sql()
-                    .numbers("SELECT due FROM tern_waiting WHERE due > ? ORDER BY due LIMIT 1 OFFSET " + WINDOW, fromMs)
+                    .numbers("SELECT due FROM tern_waiting WHERE due > ? ORDER BY due LIMIT 1 OFFSET " + window, fromMs)
                     .stream()
                     .findFirst()
                     .orElse(Long.MAX_VALUE);
