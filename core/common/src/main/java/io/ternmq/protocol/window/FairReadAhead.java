@@ -2,15 +2,14 @@ package io.ternmq.protocol.window;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
+import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,8 +54,8 @@ final class FairReadAhead {
     private static final int SCAN_CREDIT_MAX = 8_192;
 
     private final ParkedKeys parked;
-    private final Function<Long, Backlog> newBacklog;
-    private final Map<Long, Backlog> backlogs = new HashMap<>();
+    private final LongFunction<Backlog> newBacklog;
+    private final Long2ObjectHashMap<Backlog> backlogs = new Long2ObjectHashMap<>();
 
     /** The backlogs that have messages in the window. */
     private final Set<Backlog> present = new LinkedHashSet<>();
@@ -103,13 +102,18 @@ final class FairReadAhead {
         /** Whether it has left the window for lack of a permit, and so returns only with one. */
         private boolean isStalled;
 
+        private long wokenAtRestCount = -1;
+
         private Backlog(long key, ParkedKeys parked) {
             this.key = key;
             this.parked = parked;
         }
 
         void wake() {
-            parked.wake(key);
+            if (wokenAtRestCount != parked.restCount()) {
+                wokenAtRestCount = parked.restCount();
+                parked.wake(key);
+            }
         }
 
         /** Returns how many of its parked messages its key's limits would soon allow. */

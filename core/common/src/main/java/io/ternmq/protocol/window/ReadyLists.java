@@ -1,7 +1,8 @@
 package io.ternmq.protocol.window;
 
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -13,7 +14,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReadyLists<M extends WindowEntry<M>> {
 
-    private final Map<Object, Turns<M>> byAudience = new LinkedHashMap<>();
+    private final Map<Object, Turns<M>> byAudience = new HashMap<>();
+
+    /** The values of {@link #byAudience}. Every pick of every partition goes through them. */
+    private final List<Turns<M>> allTurns = new ArrayList<>(1);
+
     private long listCount;
 
     /** The lists of one audience. A list is in the queue unless its key has suspended it. */
@@ -70,8 +75,12 @@ final class ReadyLists<M extends WindowEntry<M>> {
     }
 
     void add(M message) {
-        Turns<M> turns = byAudience.computeIfAbsent(
-                message.audience(), audience -> new Turns<>(audience, new HashMap<>(2), new TurnQueue<>()));
+        Turns<M> turns = byAudience.get(message.audience());
+        if (turns == null) {
+            turns = new Turns<>(message.audience(), new HashMap<>(2), new TurnQueue<>());
+            byAudience.put(message.audience(), turns);
+            allTurns.add(turns);
+        }
         ReadyList<M> list = turns.byKey.get(message.fairKey);
         if (list == null) {
             list = new ReadyList<>(turns, message.fairKey, listCount++);
@@ -106,6 +115,7 @@ final class ReadyLists<M extends WindowEntry<M>> {
             list.turns.byKey.remove(list.key);
             if (list.turns.byKey.isEmpty()) {
                 byAudience.remove(list.turns.audience);
+                allTurns.removeIf(turns -> turns.byKey.isEmpty());
             }
         }
     }
@@ -126,8 +136,8 @@ final class ReadyLists<M extends WindowEntry<M>> {
     @Nullable
     M next(Predicate<M> isWanted) {
         M next = null;
-        for (Turns<M> turns : byAudience.values()) {
-            M first = turns.next();
+        for (int i = 0; i < allTurns.size(); i++) {
+            M first = allTurns.get(i).next();
             if (first != null && isWanted.test(first) && first.precedes(next)) {
                 next = first;
             }

@@ -38,8 +38,8 @@ final class FairSelection {
 
     private static @Nullable MessageLease next(List<QueueLeases> queues, Search search) {
         MessageLease next = null;
-        for (QueueLeases queue : queues) {
-            MessageLease candidate = queue.selection().next(search);
+        for (int i = 0; i < queues.size(); i++) {
+            MessageLease candidate = queues.get(i).selection().next(search);
             next = candidate != null && candidate.precedes(next) ? candidate : next;
         }
         return next;
