@@ -64,15 +64,14 @@ rehearse() { # role, work folder
     port=$(free_port)
     local arguments=(server --data "$work/data" --port "$port")
     [ "$role" = server ] || arguments+=(--cluster "127.0.0.1:$port")
-    rehearsed "$role" "$work" "${arguments[@]}" &
+    run_as "$role" -XX:ArchiveClassesAtExit="$work/$role.jsa" "${arguments[@]}" &
     server_pid=$!
     for ((i = 0; i < 300; i++)); do
         port_answers "$port" && break
         kill -0 "$server_pid" 2>/dev/null || break
         sleep 0.1
     done
-    rehearsed command "$work" pub rehearsal --connect "127.0.0.1:$port" --body hello &
-    wait "$!"
+    [ -e "$(archive_of command)" ] || archive_commands "$work" "127.0.0.1:$port"
     # TERM, so that the server stops as it does in service; what does not stop is killed.
     kill -TERM "$server_pid" 2>/dev/null
     for ((i = 0; i < 600; i++)); do
@@ -84,12 +83,25 @@ rehearse() { # role, work folder
     rm -f "$work/$role.jsa" # it may be truncated, which would crash every later start
 }
 
-rehearsed() { # role, work folder, arguments…
-    local role=$1 work=$2
+# A static archive, because Java 17 puts neither picocli's classes nor generated ones into a dynamic one.
+archive_commands() { # work folder, the server's address
+    local classes=$1/command.classes
+    main_class=Rehearsal run_as command -XX:DumpLoadedClassList="$classes" "$2" &
+    wait "$!" || return
+    (
+        common_options
+        options+=(-Xshare:dump -XX:SharedClassListFile="$classes" -XX:SharedArchiveFile="$1/command.jsa")
+        role=command exec_java
+    ) &
+    wait "$!" || rm -f "$1/command.jsa"
+}
+
+run_as() { # role, one more option, arguments…
+    local role=$1 option=$2
     shift 2
     common_options
     "${role}_options"
-    options+=(-XX:ArchiveClassesAtExit="$work/$role.jsa")
+    options+=("$option")
     exec_java "$@"
 }
 
