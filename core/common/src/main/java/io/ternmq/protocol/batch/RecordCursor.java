@@ -100,6 +100,11 @@ final class RecordCursor {
     }
 
     private void parseHeaders() {
+        if (end - at == 1 && bytes[at] == 0) {
+            at++;
+            headerCount = 0;
+            return;
+        }
         long count = varint(Integer.SIZE);
         if (count < 0 || count > HEADERS_MAX) {
             throw new MalformedMessageException("headers", count, "0.." + HEADERS_MAX);
@@ -157,6 +162,19 @@ final class RecordCursor {
      * several times for each record, so it takes one pass over the bytes where {@link Varints} would take two.
      */
     long varint(int bits) {
+        if (end - at >= 2) { // nearly all numbers have one byte or two
+            int first = bytes[at];
+            int second = bytes[at + 1];
+            if (first >= 0 || second >= 0) {
+                int zigzag = first >= 0 ? first : (first & VARINT_MASK) | (second << VARINT_BITS);
+                at += first >= 0 ? 1 : 2;
+                return (zigzag >>> 1) ^ -(zigzag & 1);
+            }
+        }
+        return anyVarint(bits);
+    }
+
+    private long anyVarint(int bits) {
         long value = 0;
         for (int shift = 0; shift < bits && at < end; shift += VARINT_BITS) {
             byte next = bytes[at++];

@@ -5,6 +5,7 @@ import io.ternmq.client.json.JsonText;
 import io.ternmq.protocol.remoting.ReceiptHandle;
 import java.io.IOException;
 import java.util.BitSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -79,11 +80,13 @@ final class BatchAckBody {
     @SuppressWarnings("ReferenceEquality") // the identity comparison is only a fast path
     private static Map<PopKey, BitSet> offsets(PendingAcks acks) {
         Map<PopKey, BitSet> offsets = new LinkedHashMap<>();
+        var byHandle = new IdentityHashMap<PopHandle, BitSet>(); // several handlers interleave their responses
         int next = 0;
         while (next < acks.count()) {
             PopHandle handle = acks.handle(next);
             long startOffset = handle.receipt().startOffset();
-            BitSet bits = offsets.computeIfAbsent(PopKey.of(handle), popKey -> new BitSet());
+            BitSet bits = byHandle.computeIfAbsent(
+                    handle, first -> offsets.computeIfAbsent(PopKey.of(first), popKey -> new BitSet()));
             for (; next < acks.count() && acks.handle(next) == handle; next++) {
                 bits.set((int) (acks.offset(next) - startOffset));
             }

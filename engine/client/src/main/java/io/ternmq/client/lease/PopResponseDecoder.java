@@ -112,7 +112,7 @@ final class PopResponseDecoder {
         if (message.partition() != sharedPartition
                 || last == null
                 || (allowsAnyStart && !BatchAckBody.fits(last, message.offset()))
-                || !Origin.topicOf(message).equals(sharedTopic)) {
+                || (mayHaveRetries && !Origin.topicOf(message).equals(sharedTopic))) {
             last = newShared(message);
             shared = last;
         }

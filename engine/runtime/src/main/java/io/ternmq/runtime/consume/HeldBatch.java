@@ -6,6 +6,7 @@ import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.receive.DeliveryMode;
+import io.ternmq.protocol.receive.LeaseExpiry;
 import io.ternmq.protocol.receive.Ordering;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,6 +28,7 @@ final class HeldBatch {
     private final long receivedNs;
     private final long contentBytes;
     private final boolean mayExpire;
+    private final boolean followsExpiredLease;
     private final AtomicInteger openCount;
 
     HeldBatch(
@@ -43,13 +45,16 @@ final class HeldBatch {
         messages = new ArrayList<>(leases.size());
         long bytes = 0;
         boolean hasExpiry = false;
+        boolean hasExpiredLease = false;
         for (LeasedMessage lease : leases) {
             messages.add(new HeldMessage(lease, this));
             bytes += lease.message().contentBytes();
             hasExpiry |= lease.message().expiresAtMs() != MessageExpiry.NEVER;
+            hasExpiredLease |= lease.expiry() != LeaseExpiry.NONE;
         }
         contentBytes = bytes;
         mayExpire = hasExpiry;
+        followsExpiredLease = hasExpiredLease;
         openCount = new AtomicInteger(messages.size());
     }
 
@@ -88,6 +93,11 @@ final class HeldBatch {
 
     String fairKeyOf(HeldMessage message) {
         return message.message().properties().getOrDefault(mode.fairHeader(), "");
+    }
+
+    /** Returns whether the previous lease of any message has expired. */
+    boolean followsExpiredLease() {
+        return followsExpiredLease;
     }
 
     /** Returns whether any message has an expiry time. */

@@ -285,7 +285,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
     }
 
     private void dispatch(List<HeldMessage> messages) {
-        HeldMessage suspect = firstToIsolate(messages);
+        HeldMessage suspect = messages.get(0).batch().followsExpiredLease() ? firstToIsolate(messages) : null;
         receivesSingly = suspect != null;
         if (suspect != null || isolation.isActive()) {
             release(List.of(stopping ? messages : isolation.onReceived(this, messages, suspect)));

@@ -122,7 +122,7 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
         }
         refreshPartitions();
         Duration left = awaitTopic(wait);
-        List<ReceivedMessage> messages = new ArrayList<>();
+        List<ReceivedMessage> messages = new ArrayList<>(hasSeenBacklog ? countMax : 0);
         List<Partition> active = new ArrayList<>(next.keySet());
         if (!paused.isEmpty()) {
             active.removeAll(paused);
