@@ -17,6 +17,19 @@ public interface MessageAdmin {
     Page<MessageView> browse(MessageQuery query, Page.Request page);
 
     /**
+     * Reads a partition from an offset on, and returns the records as they are stored. That costs a fraction of
+     * {@link #browse}. If there are several shards, the call must be addressed to a single one.
+     *
+     * @param countMax 1 or more; the result may have fewer messages, even none
+     * @param codecs the compressions of batches that the caller can read, as in a consumer's request
+     * @throws AdminException unsupported in a database, and for a topic that the server writes itself
+     */
+    @Requires(Role.APPLICATION)
+    default Records read(@Name String topic, int partition, long offset, int countMax, int codecs) {
+        throw AdminException.unsupported("stored records: none (expected: a queue in a log)");
+    }
+
+    /**
      * Returns the messages stored since the cursor was issued. With an empty cursor, returns no messages, only a
      * cursor that points to the current end of the topic.
      *
@@ -54,6 +67,13 @@ public interface MessageAdmin {
             value = "message resend",
             parameters = {"subject", "id", "*"})
     SentMessage resend(@Name String topic, String id, Edit edit);
+
+    /**
+     * @param bytes in the format of a response to TernMQ's consumers
+     * @param nextOffset where to continue; not above the requested offset if the partition ends there
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    record Records(byte[] bytes, long nextOffset) {}
 
     /** @param items oldest first */
     record Tail(List<MessageView> items, String cursor) {}

@@ -9,8 +9,10 @@ import io.ternmq.admin.DecodedRecord.Outcome;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.client.CliConnection;
+import io.ternmq.cli.terminal.OutputLines;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.protocol.message.BinaryFields;
+import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -32,6 +34,16 @@ public final class DecodingFormat implements AutoCloseable {
     private @Nullable CliConnection connection;
     private @Nullable ServerAdmin admin;
 
+    /** The messages of a batch have the same time. Not volatile, because any value is valid. */
+    private Time lastTime = new Time(Instant.EPOCH);
+
+    @SuppressWarnings("ArrayRecordComponent") // times are never compared
+    private record Time(Instant stored, byte[] column) {
+        Time(Instant stored) {
+            this(stored, MessageFormat.timeColumn(stored));
+        }
+    }
+
     /** @param isRaw whether to decode nothing */
     public DecodingFormat(CommandContext context, ServerOptions server, boolean isRaw) {
         this.context = context;
@@ -44,21 +56,41 @@ public final class DecodingFormat implements AutoCloseable {
     }
 
     public String line(MessageView message, boolean hex) {
-        return MessageFormat.line(message, hex, decodeKey(message), decode(message.body()));
+        var line = new OutputLines();
+        addLine(line, MessageLine.of(message), hex);
+        return line.toString();
+    }
+
+    /** Adds a line without its end. */
+    public void addLine(OutputLines line, MessageLine message, boolean hex) {
+        Time time = lastTime;
+        if (!time.stored().equals(message.stored())) {
+            time = new Time(message.stored());
+            lastTime = time;
+        }
+        line.addNumber(message.partition())
+                .addAscii('/')
+                .addNumber(message.offset())
+                .add(time.column());
+        MessageFormat.addContent(line, message, hex, decodeKey(message.properties()), decode(message.body()));
     }
 
     public Map<String, Object> fields(MessageView message) {
-        return MessageFormat.fields(message, decodeKey(message), decode(message.body()));
+        return MessageFormat.fields(message, decodeKey(message.properties()), decode(message.body()));
     }
 
-    private DecodedRecord decodeKey(MessageView message) {
-        byte[] key = BinaryFields.keyOf(message.properties());
+    private DecodedRecord decodeKey(Map<String, String> properties) {
+        byte[] key = properties.isEmpty() ? null : BinaryFields.keyOf(properties);
         return key == null ? DecodedRecord.PLAIN : decode(key);
     }
 
-    private synchronized DecodedRecord decode(byte[] bytes) {
+    private DecodedRecord decode(byte[] bytes) {
         int id = DecodedRecord.schemaIdOf(bytes);
-        if (!mayDecode || id == 0 || server.isDatabase()) {
+        return id == 0 ? DecodedRecord.PLAIN : decode(bytes, id);
+    }
+
+    private synchronized DecodedRecord decode(byte[] bytes, int id) {
+        if (!mayDecode || server.isDatabase()) {
             return DecodedRecord.PLAIN;
         }
         try {

@@ -6,11 +6,15 @@ import io.ternmq.admin.MessageView;
 import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.cli.terminal.Fields;
+import io.ternmq.cli.terminal.OutputLines;
+import io.ternmq.cli.text.Bytes;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.engine.BinaryProperties;
 import io.ternmq.protocol.codec.IsoInstants;
 import io.ternmq.protocol.message.BinaryFields;
+import io.ternmq.protocol.message.PropertyNames;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -26,8 +30,7 @@ public final class MessageFormat {
 
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
-    /** The usual length of a line without its body. */
-    private static final int FIELDS_CHARS = 96;
+    private static final byte[] GAP = {' ', ' '};
 
     private MessageFormat() {}
 
@@ -129,41 +132,50 @@ public final class MessageFormat {
         return JsonText.line(fields);
     }
 
-    static String line(MessageView message, boolean hex, DecodedRecord decodedKey, DecodedRecord decodedBody) {
-        var line = new StringBuilder(FIELDS_CHARS + message.body().length);
-        line.append(NumberedPartition.numberOf(message) < 0 ? message.partition() : NumberedPartition.numberOf(message))
-                .append('/')
-                .append(message.offset());
-        line.append("  ").append(IsoInstants.format(message.stored()));
-        line.append("  ").append(message.id());
-        if (!tag(message).isEmpty()) {
-            line.append("  tag=").append(field(tag(message)));
+    /** Adds what follows the time in a line. */
+    static void addContent(
+            OutputLines line, MessageLine message, boolean hex, DecodedRecord decodedKey, DecodedRecord decodedBody) {
+        Map<String, String> properties = message.properties();
+        line.add(message.id());
+        String tag = properties.get(PropertyNames.TAGS);
+        if (tag != null && !tag.isEmpty()) {
+            line.add("  tag=").add(field(tag));
         }
+        String keys = properties.get(PropertyNames.KEYS);
         if (isDecoded(decodedKey)) {
-            line.append("  keys=").append(escaped(decodedKey.text()));
-        } else if (!keys(message).isEmpty()) {
-            line.append("  keys=").append(field(keys(message)));
-        } else if (BinaryFields.storedKey(message.properties()::get) != null) {
-            Optional.ofNullable(BinaryFields.of(message.properties()).key())
-                    .ifPresent(key -> line.append("  keys=").append(body(key, true)));
+            line.add("  keys=").add(escaped(decodedKey.text()));
+        } else if (keys != null && !keys.isEmpty()) {
+            line.add("  keys=").add(field(MessageKeys.unescape(keys)));
+        } else if (BinaryFields.storedKey(properties::get) != null) {
+            Optional.ofNullable(BinaryFields.of(properties).key())
+                    .ifPresent(key -> line.add("  keys=").add(body(key, true)));
         }
-        if (message.attempts() > 0) {
-            line.append("  retries=").append(message.attempts());
+        if (message.retries() > 0) {
+            line.add("  retries=").addNumber(message.retries());
         }
+        line.add(GAP);
         if (isDecoded(decodedBody)) {
-            line.append("  ").append(escaped(decodedBody.text()));
+            line.add(escaped(decodedBody.text()));
+        } else if (BinaryProperties.isBodyNull(message.body(), properties)) {
+            line.add("(null)");
+        } else if (!hex && isText(message.body())) {
+            line.add(message.body());
         } else {
-            line.append("  ").append(isBodyNull(message) ? "(null)" : body(message.body(), hex));
+            line.add(body(message.body(), true));
         }
-        return line.append(whyNotDecoded("key", decodedKey))
-                .append(whyNotDecoded("body", decodedBody))
-                .toString();
+        addWhyNotDecoded(line, "key", decodedKey);
+        addWhyNotDecoded(line, "body", decodedBody);
     }
 
-    private static String whyNotDecoded(String part, DecodedRecord record) {
-        return isDecoded(record) || record.outcome() == DecodedRecord.Outcome.PLAIN
-                ? ""
-                : "  (" + part + " not decoded: " + escaped(record.text()) + ")";
+    /** Returns the column with the time, between its gaps. */
+    static byte[] timeColumn(Instant stored) {
+        return ("  " + IsoInstants.format(stored) + "  ").getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void addWhyNotDecoded(OutputLines line, String part, DecodedRecord record) {
+        if (!isDecoded(record) && record.outcome() != DecodedRecord.Outcome.PLAIN) {
+            line.add("  (" + part + " not decoded: " + escaped(record.text()) + ")");
+        }
     }
 
     /** JSON allows some control characters in strings, which a terminal would obey. */
@@ -174,25 +186,20 @@ public final class MessageFormat {
 
     /** Unlike a body, a key or a tag must not break its line. */
     private static String field(String text) {
-        return body(text.getBytes(StandardCharsets.UTF_8), text.chars().anyMatch(Character::isISOControl));
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        return Bytes.arePrintableAscii(bytes) ? text : body(bytes, text.chars().anyMatch(Character::isISOControl));
     }
 
     /** Returns a body as text if it is printable, and otherwise in hex. */
     public static String body(byte[] bytes, boolean hex) {
-        if (!hex && isPrintableAscii(bytes)) {
-            return new String(bytes, StandardCharsets.ISO_8859_1);
-        }
-        Optional<String> body = hex ? Optional.empty() : text(bytes).filter(MessageFormat::isPrintable);
-        return body.orElseGet(() -> "0x" + HexFormat.of().formatHex(bytes));
+        return !hex && isText(bytes)
+                ? new String(bytes, StandardCharsets.UTF_8)
+                : "0x" + HexFormat.of().formatHex(bytes);
     }
 
-    private static boolean isPrintableAscii(byte[] bytes) {
-        for (byte each : bytes) {
-            if (each < ' ' || each > '~') {
-                return false;
-            }
-        }
-        return true;
+    private static boolean isText(byte[] bytes) {
+        return Bytes.arePrintableAscii(bytes)
+                || text(bytes).filter(MessageFormat::isPrintable).isPresent();
     }
 
     private static Optional<String> text(byte[] body) {

@@ -24,6 +24,7 @@ import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.send.EngineProducer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,14 +45,16 @@ final class ApiSender implements PipelinedSender.Transport {
 
     private final EngineProducer producer;
     private final Message empty;
+    private final int partitionCount;
     private final boolean takesBatches;
     private final boolean isDatabase;
 
     /** @throws io.ternmq.TernMQException if the topic does not exist and cannot be auto-created, or is not writable */
     ApiSender(TernMQ queue, String topic, boolean isDatabase, Duration timeout) {
-        var unused = Awaiting.get(
-                EngineMQ.engineOf(queue).writable(NameEscaping.escape(topic)),
-                Duration.ofDays(1)); // each request times out
+        this.partitionCount = Math.max(
+                1,
+                Awaiting.get(EngineMQ.engineOf(queue).writable(NameEscaping.escape(topic)), Duration.ofDays(1))
+                        .size()); // each request times out
         // The command repeats a send itself, after it has looked for the message.
         ProducerBuilder builder = queue.producer().attempts(1).timeout(timeout);
         this.producer = (EngineProducer) (isDatabase ? builder : builder.selector(byKeyOrFromFirst())).open();
@@ -86,7 +89,7 @@ final class ApiSender implements PipelinedSender.Transport {
 
     /** A server takes neither delays, priorities nor the messages of system topics in a batch. */
     @Override
-    public boolean canShare(Map<String, String> properties) {
+    public boolean canList(Map<String, String> properties) {
         for (String name : properties.keySet()) {
             if (name.equals(PropertyNames.PRIORITY)
                     || (ReservedProperties.contains(name) && !ReservedProperties.isContent(name))) {
@@ -97,9 +100,25 @@ final class ApiSender implements PipelinedSender.Transport {
     }
 
     @Override
-    public CompletableFuture<RawSendResult> sendShared(String id, Map<String, String> properties, byte[] body) {
-        return producer.sendShared(outgoing(id, properties, body))
-                .thenApply(receipt -> new RawSendResult(receipt, "", NumberedPartition.UNKNOWN));
+    public int partitionCount() {
+        return partitionCount;
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // other properties only cost time
+    public CompletableFuture<RawSendResult> sendList(List<PipelinedSender.Outgoing> messages) {
+        List<OutgoingMessage> list = new ArrayList<>(messages.size());
+        OutgoingMessage like = null;
+        Map<String, String> properties = null;
+        for (PipelinedSender.Outgoing each : messages) {
+            if (like == null || each.properties() != properties) {
+                properties = each.properties();
+                like = outgoing(each.id(), properties, each.body());
+            }
+            list.add(new OutgoingMessage(each.id(), like.message(), each.body(), like.reserved()));
+        }
+        return producer.sendTogether(list)
+                .thenApply(all -> new RawSendResult(all.get(all.size() - 1), "", NumberedPartition.UNKNOWN));
     }
 
     private OutgoingMessage outgoing(String id, Map<String, String> properties, byte[] body) {

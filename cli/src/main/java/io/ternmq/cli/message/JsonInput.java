@@ -28,13 +28,13 @@ final class JsonInput implements MessageBodies {
     private static final Pattern JSON_START = Pattern.compile("\\s*+(\\[\\s*+$|(\\[\\s*+)?\\{\\s*+(\"|$))");
     private static final Pattern EXPORT_ARRAY = Pattern.compile("(?s)\\s*+\\[\\s*+\\{.*\"offsetId\"");
 
-    private final MessageBodies lines;
+    private final MessageBodies.Lines lines;
     private @Nullable JsonParser export;
     private byte @Nullable [] readAhead;
     private long lineNumber;
     private long recordLine;
 
-    JsonInput(MessageBodies lines) {
+    JsonInput(MessageBodies.Lines lines) {
         this.lines = lines;
     }
 
@@ -171,13 +171,6 @@ final class JsonInput implements MessageBodies {
     @Override
     public long lineNumber() {
         return export == null ? lineNumber : recordLine;
-    }
-
-    @Override
-    public boolean isIdle() throws IOException {
-        return readAhead == null
-                && (export == null || export.getParsingContext().inRoot())
-                && lines.isIdle();
     }
 
     @Override

@@ -11,8 +11,10 @@ import io.ternmq.cli.argument.NameArguments;
 import io.ternmq.cli.argument.TimeArgument;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.DecodingFormat;
+import io.ternmq.cli.command.MessageLine;
 import io.ternmq.cli.command.QueueCommand;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.OutputLines;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.protocol.message.KeyLookup;
@@ -20,8 +22,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -42,6 +42,7 @@ import picocli.CommandLine.Parameters;
             "  tern list orders --key 42"
         })
 final class ListCommand extends QueueCommand {
+    private static final int WRITE_BYTES = 64 << 10;
 
     @Parameters(paramLabel = "TOPIC", description = "topic name")
     private String topic = "";
@@ -76,6 +77,8 @@ final class ListCommand extends QueueCommand {
     @Option(names = "--hex", description = "show bodies in hex, and decode none")
     private boolean hex;
 
+    private final OutputLines lines = new OutputLines();
+    private int shownCount;
     private boolean hasPaused;
 
     ListCommand(CommandContext context) {
@@ -100,45 +103,61 @@ final class ListCommand extends QueueCommand {
             throw new UsageException("--partition and --queue together (expected: one of them)");
         }
         try (var format = new DecodingFormat(context, server, hex)) {
-            return list(
-                    wanted,
-                    message -> context.out().println(common.json() ? format.json(message) : format.line(message, hex)));
-        }
-    }
-
-    private int list(@Nullable String wanted, Consumer<MessageView> show) {
-        try {
-            return server.administer(
-                    context,
-                    admin -> list(new TopicBrowser(admin, topic, !server.isDatabase(), this::onPause), wanted, show));
-        } catch (UnsupportedException noAdminInterface) {
-            try (TernMQ queue = server.api(context, Map.of("io.threads", "1"))) {
-                return list(new PulledTopic(queue, topic), wanted, show);
+            try {
+                return server.administer(
+                        context,
+                        admin -> list(
+                                new TopicBrowser(admin, topic, !server.isDatabase(), this::onPause), wanted, format));
+            } catch (UnsupportedException noAdminInterface) {
+                try (TernMQ queue = server.api(context, Map.of("io.threads", "1"))) {
+                    return list(new PulledTopic(queue, topic), wanted, format);
+                }
             }
+        } finally {
+            lines.printTo(context.console());
         }
     }
 
-    private int list(TopicListing listing, @Nullable String wanted, Consumer<MessageView> show) {
+    private int list(TopicListing listing, @Nullable String wanted, DecodingFormat format) {
         List<PartitionView> all = listing.existingPartitions();
         if (id != null) {
-            show.accept(listing.byId(id)
-                    .orElseThrow(
-                            () -> new InvalidRequestException("no message with id '" + id + "' in topic " + topic)));
+            show(
+                    listing.byId(id)
+                            .orElseThrow(() ->
+                                    new InvalidRequestException("no message with id '" + id + "' in topic " + topic)),
+                    format);
             return ExitStatus.OK;
         }
         // The key index knows neither partitions nor positions.
         boolean isWholeTopic = partition == null && queueId == null && fromOffset == null && fromTime == null;
         Optional<Stream<MessageView>> indexed =
                 wanted != null && isWholeTopic ? listing.fromIndex(wanted, countMax) : Optional.empty();
-        var count = new AtomicInteger();
-        indexed.orElseGet(() -> browse(listing, chosen(all), wanted))
-                .forEach(show.andThen(shown -> count.incrementAndGet()));
+        indexed.ifPresentOrElse(
+                found -> found.forEach(message -> show(message, format)),
+                () -> browse(listing, chosen(all), wanted, format));
         // Looking for one more match could scan the rest of the topic.
         context.reportCut(
                 "list",
-                count.get() == countMax && (wanted != null || countMax < storedCount(chosen(all))),
+                shownCount == countMax && (wanted != null || countMax < storedCount(chosen(all))),
                 "raise --max");
         return ExitStatus.OK;
+    }
+
+    private void show(MessageView message, DecodingFormat format) {
+        if (common.json()) {
+            lines.add(format.json(message));
+        } else {
+            format.addLine(lines, MessageLine.of(message), hex);
+        }
+        endLine();
+    }
+
+    private void endLine() {
+        shownCount++;
+        lines.endLine();
+        if (lines.length() >= WRITE_BYTES) {
+            lines.printTo(context.console());
+        }
     }
 
     private long storedCount(List<PartitionView> partitions) {
@@ -164,16 +183,29 @@ final class ListCommand extends QueueCommand {
         return chosen;
     }
 
-    private Stream<MessageView> browse(TopicListing listing, List<PartitionView> partitions, @Nullable String wanted) {
+    private void browse(
+            TopicListing listing, List<PartitionView> partitions, @Nullable String wanted, DecodingFormat format) {
         Instant from = fromTime == null
                 ? null
                 : Instant.ofEpochMilli(TimeArgument.any(
                         "--from-time", fromTime, context.clock().time()));
         long offset = fromOffset == null ? 0 : Ranges.check("--from-offset", fromOffset, 0, Long.MAX_VALUE);
-        return partitions.stream()
-                .filter(each -> offset < each.endOffset())
-                .flatMap(each -> listing.read(each, offset, from, wanted, countMax))
-                .limit(countMax);
+        for (PartitionView each : partitions) {
+            int leftCount = countMax - shownCount;
+            if (leftCount == 0 || offset >= each.endOffset()) {
+                continue;
+            }
+            if (common.json() || wanted != null) {
+                listing.read(each, offset, from, wanted, leftCount)
+                        .limit(leftCount)
+                        .forEach(message -> show(message, format));
+            } else {
+                listing.readLines(each, offset, from, leftCount, line -> {
+                    format.addLine(lines, line, hex);
+                    endLine();
+                });
+            }
+        }
     }
 
     /** Without this notice, a long search would look like one that hangs or has found nothing. */

@@ -2,6 +2,7 @@ package io.ternmq.cli.message;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.admin.text.TextFile;
+import io.ternmq.cli.text.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,9 +16,6 @@ interface MessageBodies extends AutoCloseable {
 
     /** Returns the next body, or null at the end. */
     byte @Nullable [] next() throws IOException;
-
-    /** Returns whether {@link #next} may block because no input is available. */
-    boolean isIdle() throws IOException;
 
     /** Returns the number of the line that {@link #next} returned last; 0 if the bodies are not lines. */
     default long lineNumber() {
@@ -42,11 +40,6 @@ interface MessageBodies extends AutoCloseable {
             }
 
             @Override
-            public boolean isIdle() {
-                return false;
-            }
-
-            @Override
             public void close() {}
         };
     }
@@ -55,7 +48,7 @@ interface MessageBodies extends AutoCloseable {
      * Returns a source of the non-empty lines, byte for byte, terminated by LF or CR LF. A leading UTF-8 byte order
      * mark is dropped.
      */
-    static MessageBodies lines(InputStream in, int bytesMax) {
+    static Lines lines(InputStream in, int bytesMax) {
         return new Lines(in, bytesMax);
     }
 
@@ -116,12 +109,8 @@ interface MessageBodies extends AutoCloseable {
 
         private byte[] bufferedPart() {
             int from = at;
-            int to = from;
-            while (to < end && buffer[to] != '\n') {
-                to++;
-            }
-            at = to;
-            return Arrays.copyOfRange(buffer, from, to);
+            at = Bytes.indexOf(buffer, (byte) '\n', from, end);
+            return Arrays.copyOfRange(buffer, from, at);
         }
 
         private boolean fill() throws IOException {
@@ -171,8 +160,8 @@ interface MessageBodies extends AutoCloseable {
             return returns ? Arrays.copyOf(line, line.length - 1) : line;
         }
 
-        @Override
-        public boolean isIdle() throws IOException {
+        /** Returns whether {@link #next} may block because no input is available. */
+        boolean isIdle() throws IOException {
             return at == end && in.available() == 0;
         }
 

@@ -4,12 +4,12 @@ import io.ternmq.admin.NameEscaping;
 import io.ternmq.cli.argument.TimeArgument;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.OutputLines;
 import io.ternmq.cli.terminal.OutputReader;
 import io.ternmq.cli.terminal.StopSignal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.StringJoiner;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -22,7 +22,9 @@ final class MessagePrinter {
     private static final long POLL_INTERVAL_MS = 500;
 
     /** Well below a pipe's capacity, because Ctrl-C cannot end a write that blocks. */
-    private static final int WRITE_CHARS = 8_192;
+    private static final int PIPE_WRITE_BYTES = 8 << 10;
+
+    private static final int FILE_WRITE_BYTES = 64 << 10;
 
     private final CommandContext context;
     private final StopSignal signal;
@@ -30,6 +32,7 @@ final class MessagePrinter {
     private final Duration wait;
     private final CountDownLatch wakeUp = new CountDownLatch(1);
 
+    private final OutputLines lines = new OutputLines();
     private boolean isEnded;
     private long count;
     private long deadlineMs = Long.MAX_VALUE;
@@ -47,18 +50,20 @@ final class MessagePrinter {
     }
 
     /** Returns whether the message counts as consumed: it is printed and, in a pipe, the next program has read it. */
-    boolean print(String line) {
-        return print(line, 1);
+    synchronized boolean print(String line) {
+        lines.clear();
+        lines.add(line).endLine();
+        return printLines(1);
     }
 
-    private synchronized boolean print(String lines, int messageCount) {
+    private boolean printLines(int messageCount) {
         OutputReader reader = context.console().reader();
         if (isEnded || signal.isStopped()) {
             return false;
         }
         boolean hadReader = !reader.isGone();
         if (hadReader) {
-            context.out().println(lines);
+            lines.printTo(context.console());
         }
         if (context.out().checkError() && !reader.isGone()) {
             notice("cannot write to standard output");
@@ -123,11 +128,11 @@ final class MessagePrinter {
      *
      * @param source waits for messages; may return null before the timeout
      */
-    <M> void printUnconsumed(Function<Duration, @Nullable List<M>> source, Function<M, String> format) {
+    <M> void printUnconsumed(Function<Duration, @Nullable List<M>> source, BiConsumer<M, OutputLines> format) {
         for (Optional<Duration> next = nextWait(); next.isPresent(); next = nextWait()) {
             List<M> messages = source.apply(next.get());
             if (messages != null) {
-                int unused = printAtMost(WRITE_CHARS, messages, format);
+                int unused = printAtMost(isPiped() ? PIPE_WRITE_BYTES : FILE_WRITE_BYTES, messages, format);
             }
         }
     }
@@ -136,8 +141,8 @@ final class MessagePrinter {
      * Prints a group's messages, and returns how many of them count as consumed. In a pipe, each has a write of its
      * own, because the next program may read more than it uses.
      */
-    synchronized <M> int printConsumed(List<M> messages, Function<M, String> format) {
-        return printAtMost(isPiped() ? 0 : WRITE_CHARS, messages, format);
+    <M> int printConsumed(List<M> messages, BiConsumer<M, OutputLines> format) {
+        return printAtMost(isPiped() ? 0 : FILE_WRITE_BYTES, messages, format);
     }
 
     @SuppressWarnings("ReferenceEquality")
@@ -148,18 +153,19 @@ final class MessagePrinter {
     /**
      * Returns how many messages were printed and read.
      *
-     * @param writeChars a write takes no further message once it has this length
+     * @param writeBytes a write takes no further message once it has this length
      */
-    private <M> int printAtMost(int writeChars, List<M> messages, Function<M, String> format) {
+    private synchronized <M> int printAtMost(int writeBytes, List<M> messages, BiConsumer<M, OutputLines> format) {
         int end = (int) Math.min(messages.size(), remainingCount());
         int readCount = 0;
         while (readCount < end) {
-            var lines = new StringJoiner(System.lineSeparator());
+            lines.clear();
             int next = readCount;
             do {
-                lines.add(format.apply(messages.get(next++)));
-            } while (next < end && lines.length() < writeChars);
-            if (!print(lines.toString(), next - readCount)) {
+                format.accept(messages.get(next++), lines);
+                lines.endLine();
+            } while (next < end && lines.length() < writeBytes);
+            if (!printLines(next - readCount)) {
                 break;
             }
             readCount = next;

@@ -6,43 +6,61 @@ import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.terminal.OutageReporter;
 import io.ternmq.cli.terminal.ProgressLine;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.engine.RawSendResult;
+import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.MessageIds;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
- * Sends messages with several in flight. While the server is busy or unavailable, a message is retried with the same id. Not
- * thread-safe.
+ * Sends messages with several requests in flight. While the server is busy or unavailable, a request is retried with the
+ * same ids. Not thread-safe.
  */
 final class PipelinedSender {
-
+    /** The window is the number of messages in flight. */
     private static final int WINDOW_MIN = 256;
+
     private static final int WINDOW_MAX = 8_192;
 
     /**
-     * Each shared send that ends within this time widens the window, and any other narrows it. A wide window on a slow
+     * Each list that ends within this time widens the window, and any other send narrows it. A wide window on a slow
      * or throttled connection would make sends time out.
      */
     private static final long PROMPT_NS = 250_000_000;
+
+    private static final int LIST_COUNT_MAX = 1_024;
+
+    /** Well below a server's limit for one request. */
+    private static final int LIST_BYTES_MAX = 256 << 10;
+
+    /** What a message adds to a list besides its properties and its body, mainly the id. */
+    private static final int LISTED_BYTES = 64;
 
     /** Well below a server's limit for sends in flight, because a message that is rejected as busy is overtaken. */
     private static final long IN_FLIGHT_BYTES_MAX = 4 << 20;
@@ -59,62 +77,89 @@ final class PipelinedSender {
     private final ProgressLine progress;
     private final OutageReporter outageReporter;
     private final Queue<InFlight> inFlight = new ArrayDeque<>();
+    private final Set<String> keysInFlight = new HashSet<>();
     private final long startNs;
+
+    /** The messages that wait to be sent as lists. They have the same key, or none. */
+    private final List<Outgoing> gathered = new ArrayList<>();
+
+    private Traits traits;
+    private int gatheredBytes;
+    private int largestBytes;
+    private int listCount;
     private int window = WINDOW_MIN;
+    private long givenCount;
     private long sentCount;
+    private int inFlightCount;
     private long inFlightBytes;
 
     /**
      * @param timeout the timeout of one attempt
      * @param retryDuration how long to retry while the server is unavailable; may be zero
      * @param busyDuration how long to retry while the server is busy
+     * @param isOrdered whether messages with the same key must be stored in order. Each key then has only one request
+     *     in flight, because a later one could succeed while an earlier one has to be repeated.
      */
-    record Options(Duration timeout, Duration retryDuration, Duration busyDuration, boolean json) {}
+    record Options(Duration timeout, Duration retryDuration, Duration busyDuration, boolean json, boolean isOrdered) {}
 
-    /** Makes one attempt to send a message. */
+    /** @param properties under their wire names, without the id */
+    @SuppressWarnings("ArrayRecordComponent") // messages are never compared
+    record Outgoing(String id, Map<String, String> properties, byte[] body) {}
+
+    /** Makes one attempt to send. */
     interface Transport {
-        /** @param properties under their wire names, without the id */
         CompletableFuture<RawSendResult> send(String id, Map<String, String> properties, byte[] body);
 
-        /** Returns whether {@link #sendShared} is any faster for a message with these properties. */
-        default boolean canShare(Map<String, String> properties) {
+        /** Returns whether {@link #sendList} takes messages with these properties. */
+        default boolean canList(Map<String, String> properties) {
             return false;
         }
 
-        /** Sends a message in one request with others. The result may have nothing but the receipt. */
-        default CompletableFuture<RawSendResult> sendShared(String id, Map<String, String> properties, byte[] body) {
-            return send(id, properties, body);
+        /** Returns the number of partitions that consecutive lists without a key go to in turn. */
+        default int partitionCount() {
+            return 1;
+        }
+
+        /** Stores all messages in one partition, or none. The result has nothing but the receipt of the last. */
+        default CompletableFuture<RawSendResult> sendList(List<Outgoing> messages) {
+            throw new UnsupportedOperationException("lists");
         }
     }
 
+    /**
+     * What follows from a message's properties, which most messages share.
+     *
+     * @param key what selects the partition; empty if nothing does
+     */
+    private record Traits(Map<String, String> properties, String key, int bytes, boolean canList) {}
+
+    /** One request. */
     private final class InFlight {
-        final String id;
-        final Map<String, String> properties;
-        final byte[] body;
+        final List<Outgoing> messages;
+        final String key;
         final long bytes;
-        final boolean isShared;
         final long beganNs = context.nanoClock().nanoTime();
         CompletableFuture<RawSendResult> attempt;
 
         /** Whether an attempt has ended without an outcome. */
         boolean mayBeStored;
 
-        InFlight(Map<String, String> withId, byte[] body) {
-            String givenId = withId.get(PropertyNames.UNIQUE_KEY);
-            this.id = givenId == null ? ids.next() : givenId;
-            this.properties = givenId == null ? withId : new LinkedHashMap<>(withId);
-            if (givenId != null) {
-                properties.remove(PropertyNames.UNIQUE_KEY);
-            }
-            this.body = body;
-            this.bytes = body.length + length(properties);
-            boolean isShown = options.json() || sentCount + inFlight.size() < SHOWN_MAX;
-            this.isShared = !isShown && transport.canShare(properties);
+        InFlight(List<Outgoing> messages, String key, long bytes) {
+            this.messages = messages;
+            this.key = key;
+            this.bytes = bytes;
             this.attempt = send();
         }
 
+        /** A list is stored atomically, so this message stands for all. */
+        Outgoing last() {
+            return messages.get(messages.size() - 1);
+        }
+
         CompletableFuture<RawSendResult> send() {
-            return isShared ? transport.sendShared(id, properties, body) : transport.send(id, properties, body);
+            return messages.size() > 1
+                    ? transport.sendList(messages)
+                    : transport.send(last().id(), last().properties(), last().body());
         }
 
         void noteLastAttempt() {
@@ -124,10 +169,20 @@ final class PipelinedSender {
         }
     }
 
-    private static long length(Map<String, String> properties) {
-        long chars = 0;
+    private static Traits traits(Map<String, String> properties, Transport transport) {
+        String key = Stream.concat(
+                        Stream.of(properties.get(PropertyNames.SHARDING_KEY), BinaryFields.storedKey(properties::get)),
+                        MessageKeys.split(properties.get(PropertyNames.KEYS)).stream())
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse("");
+        return new Traits(properties, key, LISTED_BYTES + length(properties), transport.canList(properties));
+    }
+
+    private static int length(Map<String, String> properties) {
+        int chars = 0;
         for (Map.Entry<String, String> property : properties.entrySet()) {
-            chars += (long) property.getKey().length() + property.getValue().length();
+            chars += property.getKey().length() + property.getValue().length();
         }
         return chars;
     }
@@ -141,7 +196,18 @@ final class PipelinedSender {
         this.context = context;
         this.transport = transport;
         this.lookup = lookup;
-        this.ids = new MessageIds(() -> Instant.ofEpochMilli(context.clock().time()));
+        this.ids = new MessageIds(new InstantSource() {
+            @Override
+            public Instant instant() {
+                return Instant.ofEpochMilli(millis());
+            }
+
+            @Override
+            public long millis() {
+                return context.clock().time();
+            }
+        });
+        this.traits = traits(Map.of(), transport);
         this.options = options;
         this.progress = new ProgressLine(context.console(), context.nanoClock());
         this.outageReporter = new OutageReporter(this::notice, context.nanoClock());
@@ -155,11 +221,81 @@ final class PipelinedSender {
     }
 
     /** @throws TernMQException if a message passed to a previous call was rejected */
+    @SuppressWarnings("ReferenceEquality") // other properties only cost time
     void send(Map<String, String> properties, byte[] body) {
-        var message = new InFlight(properties, body);
-        inFlight.add(message);
-        inFlightBytes += message.bytes;
-        while (inFlight.size() >= window || inFlightBytes >= IN_FLIGHT_BYTES_MAX || isOldestDone()) {
+        if (properties != traits.properties()) {
+            Traits next = traits(properties, transport);
+            if (!next.canList() || !next.key().equals(traits.key())) {
+                sendGathered();
+            }
+            traits = next;
+        }
+        Outgoing message = withId(properties, body);
+        int bytes = traits.bytes() + body.length;
+        boolean isShown = ++givenCount <= SHOWN_MAX || options.json();
+        if (isShown || !traits.canList()) {
+            start(List.of(message), bytes);
+        } else {
+            gather(message, bytes);
+        }
+    }
+
+    private Outgoing withId(Map<String, String> properties, byte[] body) {
+        String givenId = properties.isEmpty() ? null : properties.get(PropertyNames.UNIQUE_KEY);
+        if (givenId == null) {
+            return new Outgoing(ids.next(), properties, body);
+        }
+        Map<String, String> others = new LinkedHashMap<>(properties);
+        others.remove(PropertyNames.UNIQUE_KEY);
+        return new Outgoing(givenId, others, body);
+    }
+
+    private void gather(Outgoing message, int bytes) {
+        if (!gathered.isEmpty()
+                && (gathered.size() / listCount + 1L) * Math.max(largestBytes, bytes) > LIST_BYTES_MAX) {
+            sendGathered();
+        }
+        if (gathered.isEmpty()) {
+            listCount = traits.key().isEmpty() ? transport.partitionCount() : 1;
+        }
+        gathered.add(message);
+        gatheredBytes += bytes;
+        largestBytes = Math.max(largestBytes, bytes);
+        int count = gathered.size();
+        boolean isFull = count >= window / 2 || count / listCount >= LIST_COUNT_MAX;
+        if ((isFull && count % listCount == 0) || gatheredBytes >= IN_FLIGHT_BYTES_MAX / 2) {
+            sendGathered();
+        }
+    }
+
+    /** Deals the messages out to the lists, so that the partitions get as many as they would from single sends. */
+    private void sendGathered() {
+        Outgoing[] all = gathered.toArray(new Outgoing[0]);
+        long bytes = gatheredBytes;
+        gathered.clear();
+        gatheredBytes = 0;
+        largestBytes = 0;
+        for (int first = 0; first < Math.min(listCount, all.length); first++) {
+            List<Outgoing> list = new ArrayList<>(all.length / listCount + 1);
+            for (int i = first; i < all.length; i += listCount) {
+                list.add(all[i]);
+            }
+            start(list, bytes * list.size() / all.length);
+        }
+    }
+
+    private void start(List<Outgoing> messages, long bytes) {
+        String key = options.isOrdered() ? traits.key() : "";
+        while (keysInFlight.contains(key)) {
+            awaitOldest();
+        }
+        inFlight.add(new InFlight(messages, key, bytes));
+        if (!key.isEmpty()) {
+            keysInFlight.add(key);
+        }
+        inFlightCount += messages.size();
+        inFlightBytes += bytes;
+        while (inFlightCount >= window || inFlightBytes >= IN_FLIGHT_BYTES_MAX || isOldestDone()) {
             awaitOldest();
         }
     }
@@ -169,9 +305,15 @@ final class PipelinedSender {
         return oldest != null && oldest.attempt.isDone();
     }
 
-    /** Waits for all in-flight sends and prints their results. */
+    /** Sends all messages, waits for them and prints their results. */
     void flush() {
-        while (!inFlight.isEmpty()) {
+        flushWhile(() -> true);
+    }
+
+    /** Like {@link #flush}, but stops waiting once there is other work. */
+    void flushWhile(BooleanSupplier isIdle) {
+        sendGathered();
+        while (!inFlight.isEmpty() && isIdle.getAsBoolean()) {
             awaitOldest();
         }
         context.out().flush();
@@ -189,7 +331,10 @@ final class PipelinedSender {
 
     private void awaitOldest() {
         InFlight oldest = inFlight.remove();
+        int count = oldest.messages.size();
+        inFlightCount -= count;
         inFlightBytes -= oldest.bytes;
+        keysInFlight.remove(oldest.key);
         Optional<RawSendResult> stored = outcome(oldest);
         if (stored.isEmpty()) {
             while (stored.isEmpty()) {
@@ -202,9 +347,9 @@ final class PipelinedSender {
                     .filter(later -> later.attempt.isCompletedExceptionally())
                     .toList());
         }
-        boolean isPrompt = oldest.isShared && context.nanoClock().nanoTime() - oldest.beganNs < PROMPT_NS;
-        window = isPrompt ? Math.min(WINDOW_MAX, window + 1) : Math.max(WINDOW_MIN, window - 1);
-        report(stored.get());
+        boolean isPrompt = count > 1 && context.nanoClock().nanoTime() - oldest.beganNs < PROMPT_NS;
+        window = isPrompt ? Math.min(WINDOW_MAX, window + count) : Math.max(WINDOW_MIN, window - count);
+        report(stored.get(), count);
     }
 
     /** Sends the messages again, except those for which a lookup shows that an earlier attempt did store them. */
@@ -212,7 +357,7 @@ final class PipelinedSender {
         messages.forEach(InFlight::noteLastAttempt);
         List<String> doubtful = messages.stream()
                 .filter(message -> message.mayBeStored)
-                .map(message -> message.id)
+                .map(message -> message.last().id())
                 .toList();
         Map<String, RawSendResult> found;
         try {
@@ -222,7 +367,8 @@ final class PipelinedSender {
             return;
         }
         for (InFlight message : messages) {
-            RawSendResult stored = message.mayBeStored ? found.get(message.id) : null;
+            RawSendResult stored =
+                    message.mayBeStored ? found.get(message.last().id()) : null;
             try {
                 message.attempt = stored == null ? message.send() : CompletableFuture.completedFuture(stored);
             } catch (TernMQException | AdminException failure) {
@@ -266,7 +412,7 @@ final class PipelinedSender {
             outageReporter.onFailure(reason);
             return Optional.empty();
         }
-        long unknownCount = (message.mayBeStored ? 1 : 0) + drain();
+        long unknownCount = (message.mayBeStored ? message.messages.size() : 0) + drain();
         progress.clear();
         context.out().flush();
         String sent = sentCount == 0 ? "" : " (after " + sentCount + " messages that are stored)";
@@ -279,28 +425,28 @@ final class PipelinedSender {
         long unknownCount = 0;
         long deadlineNs = context.nanoClock().nanoTime() + options.timeout().toNanos();
         while (!inFlight.isEmpty()) {
+            InFlight next = inFlight.remove();
+            int count = next.messages.size();
             try {
-                report(inFlight.remove()
-                        .attempt
-                        .get(deadlineNs - context.nanoClock().nanoTime(), TimeUnit.NANOSECONDS));
+                report(next.attempt.get(deadlineNs - context.nanoClock().nanoTime(), TimeUnit.NANOSECONDS), count);
             } catch (ExecutionException failed) {
-                unknownCount += failed.getCause() instanceof OutcomeUnknownException ? 1 : 0;
+                unknownCount += failed.getCause() instanceof OutcomeUnknownException ? count : 0;
             } catch (TimeoutException timedOut) {
-                unknownCount++;
+                unknownCount += count;
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
-                unknownCount++;
+                unknownCount += count;
             }
         }
         return unknownCount;
     }
 
-    private void report(RawSendResult result) {
+    private void report(RawSendResult result, int count) {
         SendReceipt receipt = result.receipt();
-        sentCount++;
+        sentCount += count;
         if (options.json()) {
             context.out().println(JsonText.line(fields(result)));
-        } else if (sentCount <= SHOWN_MAX) {
+        } else if (sentCount <= SHOWN_MAX && count == 1) {
             context.out()
                     .println("sent " + receipt.id() + " to "
                             + receipt.partition() + " at offset " + receipt.offset()

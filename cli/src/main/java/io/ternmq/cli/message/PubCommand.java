@@ -166,13 +166,16 @@ final class PubCommand extends QueueCommand {
         if (job != null) {
             return publishJob(job, expiring.apply(FieldEdits.with(allProperties, fields)));
         }
-        var options = new PipelinedSender.Options(server.timeout(), retryDuration(), busyDuration(), common.json());
+        var options = new PipelinedSender.Options(
+                server.timeout(), retryDuration(), busyDuration(), common.json(), bodies.areLines());
+        var input = new PausingInput(context.console().in());
         try (TernMQ queue = server.isHttp() ? null : server.api(context, true, ApiSender.SETTINGS);
-                MessageBodies source = bodies.open(context.console().in(), common.json())) {
+                MessageBodies source = bodies.open(input, common.json())) {
             PipelinedSender.Transport transport = queue == null
                     ? new RestTopic(server.http(context), topic)::send
                     : new ApiSender(queue, topic, server.isDatabase(), server.timeout());
             var sender = new PipelinedSender(context, transport, this::findStored, options);
+            input.onPause(() -> sender.flushWhile(input::isPaused));
             try {
                 publish(source, allProperties, fields, expiring, sender);
             } catch (InvalidRequestException notSent) {
@@ -238,14 +241,13 @@ final class PubCommand extends QueueCommand {
                 "--header",
                 "--null-body");
         long count = 0;
-        try (MessageBodies source = bodies.open(context.console().in(), false);
+        var input = new PausingInput(context.console().in());
+        try (MessageBodies source = bodies.open(input, false);
                 CliMqttClient client = mqtt.connect(context, server, TopicName.validate(topic), unsupported)) {
+            input.onPause(client::flush);
             for (byte[] body = source.next(); body != null; body = source.next()) {
                 client.publish(topic, mqtt.qos(), mqtt.retains(), properties, body);
                 count++;
-                if (source.isIdle()) {
-                    client.flush();
-                }
             }
             client.finish();
         }
@@ -267,9 +269,6 @@ final class PubCommand extends QueueCommand {
         }
         Map<String, String> withFields = FieldEdits.with(allProperties, fields);
         while (true) {
-            if (source.isIdle()) {
-                sender.flush();
-            }
             byte[] body = source.next();
             if (body == null) {
                 return;

@@ -7,6 +7,7 @@ import io.ternmq.TernMQException;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.common.NumberedPartition;
+import io.ternmq.cli.command.MessageLine;
 import io.ternmq.client.message.Origin;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.PropertyNames;
@@ -17,11 +18,17 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Adds what the Java API hides to the received messages: offset ids and system properties. Thread-safe. */
 final class ReceivedViews {
     private final Admin admin;
     private final Map<Partition, Integer> numbers = new ConcurrentHashMap<>();
+
+    /** Not volatile, because any value is valid. */
+    private @Nullable Numbered lastNumbered;
+
+    private record Numbered(Partition partition, int number) {}
 
     ReceivedViews(Admin admin) {
         this.admin = admin;
@@ -33,6 +40,23 @@ final class ReceivedViews {
 
     MessageView of(StoredMessage message) {
         return view(message.asStored(), this::number);
+    }
+
+    /** Has the same content as {@link #of(ReceivedMessage)}, but costs less. For a server's messages only. */
+    @SuppressWarnings("ReferenceEquality") // the messages of a response share their partition object
+    MessageLine line(ReceivedMessage received) {
+        StoredMessage message = ((EngineReceivedMessage) received).stored().asStored();
+        Partition partition = message.partition();
+        if (!Origin.topicOf(message).equals(partition.topic())) {
+            return MessageLine.of(message, partition.id());
+        }
+        Numbered last = lastNumbered;
+        if (last == null || last.partition() != partition) {
+            int number = number(partition);
+            last = new Numbered(partition, number < 0 ? partition.id() : number);
+            lastNumbered = last;
+        }
+        return MessageLine.of(message, last.number());
     }
 
     int number(Partition stored) {

@@ -5,6 +5,7 @@ import io.ternmq.Filter;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.Partition;
 import io.ternmq.Reader;
+import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
 import io.ternmq.StartAt;
 import io.ternmq.Subscription;
@@ -29,6 +30,7 @@ import io.ternmq.cli.mqtt.CliMqttClient;
 import io.ternmq.cli.rest.RestConnection;
 import io.ternmq.cli.rest.RestTopic;
 import io.ternmq.cli.terminal.OutageReporter;
+import io.ternmq.cli.terminal.OutputLines;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.StopSignal;
 import io.ternmq.cli.terminal.UsageException;
@@ -47,6 +49,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +82,7 @@ final class SubCommand extends QueueCommand {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
     private static final int BATCH_MIN = 32;
     private static final int BATCH_MAX = 1_000;
-    private static final int READ_COUNT_MAX = 256;
+    private static final int READ_COUNT_MAX = 1_024;
 
     /** A consumer holds a batch of each partition. Together they must fit into the command's small heap. */
     private static final int BATCHED_COUNT_MAX = 4_096;
@@ -189,9 +192,7 @@ final class SubCommand extends QueueCommand {
         var views = new ReceivedViews(queue.admin());
         try (Reader reader = queue.reader(topic).filter(filter).startAt(startAt).open()) {
             printer.notice("following '" + topic + "' without a group");
-            printer.printUnconsumed(
-                    patiently(timeout -> reader.read(READ_COUNT_MAX, timeout), printer),
-                    message -> format(views.of(message)));
+            printer.printUnconsumed(patiently(timeout -> reader.read(READ_COUNT_MAX, timeout), printer), format(views));
         }
     }
 
@@ -234,7 +235,7 @@ final class SubCommand extends QueueCommand {
         synchronized (printer) { // nothing is consumed before the first offsets are committed
             Subscription unused = queue.consumer(name)
                     .onBatch(topic, filter, batchMax, batch -> {
-                        int count = printer.printConsumed(batch, message -> format(views.of(message)));
+                        int count = printer.printConsumed(batch, format(views));
                         if (count < batch.size()) {
                             throw new HandlerStoppedException(count);
                         }
@@ -330,6 +331,12 @@ final class SubCommand extends QueueCommand {
                 return null;
             }
         };
+    }
+
+    private BiConsumer<ReceivedMessage, OutputLines> format(ReceivedViews views) {
+        return common.json()
+                ? (message, line) -> line.add(decoding.json(views.of(message)))
+                : (message, line) -> decoding.addLine(line, views.line(message), false);
     }
 
     private String format(MessageView message) {

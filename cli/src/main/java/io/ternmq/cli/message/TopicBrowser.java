@@ -1,16 +1,23 @@
 package io.ternmq.cli.message;
 
+import io.netty.buffer.Unpooled;
 import io.ternmq.UnavailableException;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.admin.common.PageSize;
 import io.ternmq.cli.command.Lookups;
+import io.ternmq.cli.command.MessageLine;
+import io.ternmq.client.message.BatchCodecs;
+import io.ternmq.client.message.RecordReader;
+import io.ternmq.engine.StoredMessage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -20,8 +27,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -101,6 +113,79 @@ final class TopicBrowser implements TopicListing {
         return pages(partition, offset, from, key, pageCount)
                 .flatMap(page -> page.items().stream())
                 .takeWhile(message -> message.offset() < partition.endOffset());
+    }
+
+    /** Reads the stored records where the server offers them. It fetches the next page while the sink takes one. */
+    @Override
+    public void readLines(
+            PartitionView partition, long offset, @Nullable Instant from, int countMax, Consumer<MessageLine> sink) {
+        long first = from == null
+                ? offset
+                : read(partition, offset, from, null, 1)
+                        .mapToLong(MessageView::offset)
+                        .findFirst()
+                        .orElse(partition.endOffset());
+        RecordsPage page;
+        try {
+            page = records(partition, first, countMax);
+        } catch (AdminException rejection) {
+            if (!rejection.isUnsupported()) {
+                throw rejection;
+            }
+            TopicListing.super.readLines(partition, first, null, countMax, sink);
+            return;
+        }
+        int number = NumberedPartition.numberOf(partition) < 0
+                ? partition.partition()
+                : NumberedPartition.numberOf(partition);
+        int count = 0;
+        while (page != null) {
+            count += page.messages().size();
+            long nextOffset = page.nextOffset();
+            int leftCount = countMax - count;
+            CompletableFuture<RecordsPage> next = leftCount == 0 || nextOffset >= partition.endOffset()
+                    ? null
+                    : CompletableFuture.supplyAsync(() -> records(partition, nextOffset, leftCount), Prefetcher.THREAD);
+            for (StoredMessage message : page.messages()) {
+                sink.accept(MessageLine.of(message, number));
+            }
+            page = next == null ? null : join(next);
+        }
+    }
+
+    private record RecordsPage(List<StoredMessage> messages, long nextOffset) {}
+
+    /** A separate class, so that only a long list loads it. Its thread ends when it is idle. */
+    private static final class Prefetcher {
+        static final Executor THREAD = Executors.newCachedThreadPool(task -> {
+            var thread = new Thread(task, "tern-list");
+            thread.setDaemon(true);
+            return thread;
+        });
+    }
+
+    private static RecordsPage join(CompletableFuture<RecordsPage> page) {
+        try {
+            return page.join();
+        } catch (CompletionException failed) {
+            throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
+        }
+    }
+
+    private RecordsPage records(PartitionView partition, long offset, int countMax) {
+        String broker = Lookups.broker(admin, partition.broker());
+        MessageAdmin.Records records = admin.shard(broker)
+                .messages()
+                .read(topic, partition.partition(), offset, countMax, BatchCodecs.readable());
+        List<StoredMessage> messages =
+                new RecordReader(NameEscaping.escape(topic), broker).read(Unpooled.wrappedBuffer(records.bytes()));
+        int count = Math.min(countMax, messages.size());
+        while (count > 0 && messages.get(count - 1).offset() >= partition.endOffset()) {
+            count--;
+        }
+        return new RecordsPage(
+                messages.subList(0, count),
+                records.nextOffset() > offset ? records.nextOffset() : partition.endOffset());
     }
 
     private Stream<Page<MessageView>> pages(

@@ -3,9 +3,11 @@ package io.ternmq.cli.message;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
+import io.ternmq.cli.command.MessageLine;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,15 @@ interface TopicListing {
      */
     Stream<MessageView> read(
             PartitionView partition, long offset, @Nullable Instant from, @Nullable String key, int pageCount);
+
+    /** Passes on at most {@code countMax} of the messages that {@link #read} returns for any key. */
+    default void readLines(
+            PartitionView partition, long offset, @Nullable Instant from, int countMax, Consumer<MessageLine> sink) {
+        read(partition, offset, from, null, countMax)
+                .limit(countMax)
+                .map(MessageLine::of)
+                .forEach(sink);
+    }
 
     /** Finds a message by its id or its offset id. The default scans the topic. */
     default Optional<MessageView> byId(String id) {

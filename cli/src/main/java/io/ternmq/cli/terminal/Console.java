@@ -3,6 +3,8 @@ package io.ternmq.cli.terminal;
 import java.io.InputStream;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 
 /**
  * A command's standard streams; tests supply their own.
@@ -28,7 +30,10 @@ public record Console(
     public static Console system() {
         // System.out swallows write errors. A PrintWriter's checkError reports them only if the PrintWriter wraps
         // System.out directly.
-        var out = new PrintWriter(System.out, false, WindowsConsole.charset("stdout"));
+        Charset charset = WindowsConsole.charset("stdout");
+        PrintWriter out = charset.equals(StandardCharsets.UTF_8)
+                ? new Utf8Output(System.out)
+                : new PrintWriter(System.out, false, charset);
         var err = new PrintWriter(new OutputStreamWriter(System.err, WindowsConsole.charset("stderr")), true);
         boolean isWindowsConsole = WindowsConsole.isAttached();
         return new Console(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.admin.DecodedRecord;
 import io.ternmq.admin.MessageView;
+import io.ternmq.cli.terminal.OutputLines;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.json.JsonText;
 import java.nio.charset.StandardCharsets;
@@ -43,6 +44,25 @@ class MessageFormatTest {
     @Test
     void keepsControlCharactersOffTheTerminal() {
         assertThat(line(message(new byte[] {27, '[', 'm'}), false)).endsWith("  0x1b5b6d");
+    }
+
+    @Test
+    void findsEveryUnprintableByteAtEveryIndex() {
+        for (int value = 0; value < 256; value++) {
+            for (int index = 0; index < 19; index++) {
+                byte[] body = "~ ~ ~ ~ ~ ~ ~ ~ ~ ~".getBytes(StandardCharsets.UTF_8);
+                body[index] = (byte) value;
+                boolean isText = (value >= ' ' && value <= '~') || "\t\n\r".indexOf(value) >= 0;
+                assertThat(MessageFormat.body(body, false).startsWith("0x")).isEqualTo(!isText);
+            }
+        }
+    }
+
+    @Test
+    void showsNumbersOfAnySize() {
+        for (long number : new long[] {-1, 0, 9, 10, 99, 100, 999_999_999, Integer.MAX_VALUE, Long.MAX_VALUE}) {
+            assertThat(new OutputLines().addNumber(number)).hasToString(Long.toString(number));
+        }
     }
 
     @Test
@@ -86,11 +106,12 @@ class MessageFormatTest {
     void decodedTextCannotControlTheTerminal() {
         var decoded = new DecodedRecord(DecodedRecord.Outcome.DECODED, 1, null, "\"a" + (char) 0x9b + "2J\"", 0);
 
-        assertThat(MessageFormat.line(message(new byte[5]), false, DecodedRecord.PLAIN, decoded))
-                .endsWith("  \"a\\u009b2J\"");
+        var line = new OutputLines();
+        MessageFormat.addContent(line, MessageLine.of(message(new byte[5])), false, DecodedRecord.PLAIN, decoded);
+        assertThat(line.toString()).endsWith("  \"a\\u009b2J\"");
     }
 
     private static String line(MessageView message, boolean hex) {
-        return MessageFormat.line(message, hex, DecodedRecord.PLAIN, DecodedRecord.PLAIN);
+        return new DecodingFormat(null, new ServerOptions(), true).line(message, hex);
     }
 }

@@ -58,7 +58,7 @@ class MessagePrinterTest {
         try (var signal = new StopSignal()) {
             MessagePrinter printer = printer(out, OutputReader.IMMEDIATE, signal, count);
 
-            printer.printUnconsumed(timeout -> page, line -> line);
+            printer.printUnconsumed(timeout -> page, (line, lines) -> lines.add(line));
 
             assertThat(out.toString().lines().toList())
                     .isEqualTo(Stream.concat(page.stream(), page.stream())
@@ -75,9 +75,11 @@ class MessagePrinterTest {
         var file = new StringWriter();
         var pipe = new StringWriter();
         try (var signal = new StopSignal()) {
-            assertThat(printer(file, OutputReader.IMMEDIATE, signal, 2).printConsumed(batch, line -> line))
+            assertThat(printer(file, OutputReader.IMMEDIATE, signal, 2)
+                            .printConsumed(batch, (line, lines) -> lines.add(line)))
                     .isEqualTo(2);
-            assertThat(printer(pipe, new QuickReader(pipe, true), signal, 0).printConsumed(batch, line -> line))
+            assertThat(printer(pipe, new QuickReader(pipe, true), signal, 0)
+                            .printConsumed(batch, (line, lines) -> lines.add(line)))
                     .isEqualTo(1);
         }
         assertThat(file.toString().lines()).containsExactly("first", "second");
@@ -90,7 +92,8 @@ class MessagePrinterTest {
         try (var signal = new StopSignal()) {
             MessagePrinter printer = printer(out, new QuickReader(out, false), signal, 0);
 
-            printer.printUnconsumed(timeout -> Collections.nCopies(5_000, "a message"), line -> line);
+            printer.printUnconsumed(
+                    timeout -> Collections.nCopies(5_000, "a message".repeat(10)), (line, lines) -> lines.add(line));
 
             assertThat(out.toString().lines().count()).isBetween(1L, 1_000L);
             assertThat(printer.status()).isEqualTo(ExitStatus.OK);

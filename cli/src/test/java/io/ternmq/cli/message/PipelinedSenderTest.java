@@ -8,6 +8,7 @@ import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
 import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.message.PipelinedSender.Outgoing;
 import io.ternmq.cli.terminal.Console;
 import io.ternmq.cli.terminal.OutputReader;
 import io.ternmq.engine.RawSendResult;
@@ -20,11 +21,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PipelinedSenderTest {
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final PipelinedSender.Options OPTIONS =
+            new PipelinedSender.Options(PATIENCE, PATIENCE, PATIENCE, false, true);
 
     private final StringWriter out = new StringWriter();
     private final List<String> attempts = new ArrayList<>();
@@ -53,52 +60,101 @@ class PipelinedSenderTest {
         assertThat(lookups).isEmpty();
     }
 
+    /** Leaves the first attempt of each list open. */
+    private class OpenLists implements PipelinedSender.Transport {
+        final List<List<Outgoing>> lists = new ArrayList<>();
+        final List<List<Outgoing>> repeated = new ArrayList<>();
+        final List<CompletableFuture<RawSendResult>> open = new ArrayList<>();
+
+        @Override
+        public CompletableFuture<RawSendResult> send(String id, Map<String, String> properties, byte[] body) {
+            return CompletableFuture.completedFuture(stored(id));
+        }
+
+        @Override
+        public boolean canList(Map<String, String> properties) {
+            return true;
+        }
+
+        @Override
+        public int partitionCount() {
+            return 4;
+        }
+
+        @Override
+        public CompletableFuture<RawSendResult> sendList(List<Outgoing> messages) {
+            if (lists.contains(messages)) {
+                repeated.add(messages);
+                return CompletableFuture.completedFuture(stored(lastId(messages)));
+            }
+            lists.add(messages);
+            open.add(new CompletableFuture<>());
+            return open.get(open.size() - 1);
+        }
+    }
+
+    private static String lastId(List<Outgoing> list) {
+        return list.get(list.size() - 1).id();
+    }
+
     @Test
-    void afterAnOutageOnlyTheMissingSharedSendsAreRepeatedInOrder() {
-        List<CompletableFuture<RawSendResult>> open = new ArrayList<>();
-        List<String> repeated = new ArrayList<>();
-        List<List<String>> searches = new ArrayList<>();
-        var transport = new PipelinedSender.Transport() {
-            @Override
-            public CompletableFuture<RawSendResult> send(String id, Map<String, String> properties, byte[] body) {
-                return CompletableFuture.completedFuture(stored(id));
-            }
-
-            @Override
-            public boolean canShare(Map<String, String> properties) {
-                return true;
-            }
-
-            @Override
-            public CompletableFuture<RawSendResult> sendShared(String id, Map<String, String> properties, byte[] body) {
-                if (attempts.contains(id)) {
-                    repeated.add(id);
-                    return send(id, properties, body);
-                }
-                attempts.add(id);
-                open.add(new CompletableFuture<>());
-                return open.get(open.size() - 1);
-            }
-        };
+    void afterAnOutageEachListIsLookedUpOnceAndOnlyTheMissingAreRepeated() {
+        var transport = new OpenLists();
         var sender = new PipelinedSender(
                 context(),
                 transport,
                 ids -> {
-                    searches.add(ids);
-                    return Map.of(attempts.get(0), stored(attempts.get(0)), attempts.get(1), stored(attempts.get(1)));
+                    lookups.addAll(ids);
+                    return transport.lists.stream()
+                            .limit(2)
+                            .map(PipelinedSenderTest::lastId)
+                            .collect(Collectors.toMap(id -> id, PipelinedSenderTest::stored));
                 },
-                new PipelinedSender.Options(PATIENCE, PATIENCE, PATIENCE, false));
+                OPTIONS);
 
         for (int i = 0; i < 100; i++) {
             sender.send(Map.of(), new byte[1]);
         }
-        open.forEach(attempt -> attempt.completeExceptionally(new OutcomeUnknownException("no response")));
+        sender.flushWhile(() -> false);
+        transport.open.forEach(attempt -> attempt.completeExceptionally(new OutcomeUnknownException("no response")));
         sender.finish();
 
-        assertThat(attempts).hasSize(80);
-        assertThat(searches).containsExactly(attempts.subList(0, 1), attempts.subList(1, 80));
-        assertThat(repeated).isEqualTo(attempts.subList(2, 80));
+        assertThat(transport.lists).extracting(List::size).containsExactly(20, 20, 20, 20);
+        assertThat(lookups)
+                .isEqualTo(transport.lists.stream()
+                        .map(PipelinedSenderTest::lastId)
+                        .toList());
+        assertThat(transport.repeated).isEqualTo(transport.lists.subList(2, 4));
         assertThat(out.toString()).contains("sent 100 messages");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"KEYS", "__SHARDINGKEY"})
+    void noMessageOvertakesARejectedOneWithItsKey(String keyProperty) {
+        List<Byte> stored = new ArrayList<>();
+        var sender = new PipelinedSender(
+                context(),
+                (id, properties, body) -> {
+                    attempts.add(id);
+                    if (attempts.size() == 2) { // the rejection comes late, as from a server
+                        return CompletableFuture.supplyAsync(
+                                () -> {
+                                    throw new BusyException("busy");
+                                },
+                                CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS));
+                    }
+                    stored.add(body[0]);
+                    return CompletableFuture.completedFuture(stored(id));
+                },
+                ids -> Map.of(),
+                OPTIONS);
+
+        for (byte i = 0; i < 5; i++) {
+            sender.send(Map.of(keyProperty, "k"), new byte[] {i});
+        }
+        sender.finish();
+
+        assertThat(stored).hasSize(5).isSorted();
     }
 
     private CommandContext context() {
@@ -125,7 +181,7 @@ class PipelinedSenderTest {
                     lookups.addAll(ids);
                     return isFound ? Map.of(ids.get(0), stored(ids.get(0))) : Map.of();
                 },
-                new PipelinedSender.Options(PATIENCE, PATIENCE, PATIENCE, false));
+                OPTIONS);
         sender.send(Map.of(), new byte[1]);
         sender.finish();
     }

@@ -54,6 +54,11 @@ public final class StoredMessage {
         /** Returns the empty string for a message without one. */
         String orderingKey();
 
+        /** Returns the id if the message is known to have no other property; otherwise null. */
+        default @Nullable String onlyId() {
+            return null;
+        }
+
         /** Returns the flags of the message's record. */
         default int sysFlag() {
             return 0;

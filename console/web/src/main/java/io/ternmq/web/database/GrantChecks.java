@@ -113,7 +113,8 @@ final class GrantChecks {
                     principal.requireManageGroup(name(call));
                 }
             }
-            case "messages.browse", "messages.get", "messages.byKey" -> principal.requireBrowse(name(call));
+            case "messages.browse", "messages.read", "messages.get", "messages.byKey" ->
+                principal.requireBrowse(name(call));
             case "deadLetters.list", "deadLetters.search", "deadLetters.get", "deadLetters.read" -> {
                 if (first == null) {
                     principal.requireRead();

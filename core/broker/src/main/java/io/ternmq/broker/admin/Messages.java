@@ -1,11 +1,13 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.IndexPage;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageKeyQuery;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageTrace;
 import io.ternmq.admin.MessageView;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.admin.SentMessage;
@@ -24,6 +26,7 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordSink;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.DeletedTopics;
 import io.ternmq.shard.command.NewestMessages;
@@ -60,6 +63,30 @@ public final class Messages implements MessageAdmin {
     public Page<MessageView> browse(MessageQuery query, Page.Request page) {
         return scan(List.of(browsable(query.topic())), query, page.after(), page.limit())
                 .page(page.limit());
+    }
+
+    @Override
+    public Records read(String name, int partition, long offset, int countMax, int codecs) {
+        Topic topic = browsable(name);
+        if (NameEscaping.isReserved(name) || Names.isInternalTopic(name)) {
+            // Their records need a check or a change each.
+            throw AdminException.unsupported("topic: '" + name + "' (expected: one that applications write)");
+        }
+        ShardAccess.requireQueue(topic, partition);
+        if (countMax < 1) {
+            throw AdminErrors.illegal("count: " + countMax + " (expected: 1 or more)");
+        }
+        int queueNo = topic.queueNo(partition);
+        long from = Math.max(offset, shard.queues().minOffset(queueNo));
+        var page = new RecordPage(codecs);
+        ReadResult result =
+                shard.reader().read(queueNo, from, RecordPage.limits(countMax), TagFilter.ALL, page, shard.scratch());
+        long nextOffset = switch (result.end()) {
+            case BEFORE_MIN -> shard.queues().minOffset(queueNo);
+            case BEHIND_MAX -> offset;
+            case LIMIT, QUEUE_END -> result.nextOffset();
+        };
+        return new Records(page.toBytes(), nextOffset);
     }
 
     @Override

@@ -96,6 +96,11 @@ public final class BatchSlice {
         return Math.max(batchBuffer.length, recordsBuffer.length) > REUSED_BYTES_MAX;
     }
 
+    /** Returns how many messages follow. */
+    public int remainingCount() {
+        return end - index - 1;
+    }
+
     public boolean next() {
         if (index + 1 >= end) {
             return false;
@@ -136,10 +141,12 @@ public final class BatchSlice {
         return ids.number(index);
     }
 
-    /** Derives the properties of a message that {@link #hasOnlyId} from those of another one in its batch. */
-    public static byte[] withIdNumber(byte[] properties, long idNumber) {
-        byte[] copy = properties.clone();
-        BatchIds.writeNumber(idNumber, copy, PropertyNames.UNIQUE_KEY.length() + 1);
-        return copy;
+    /** Derives the id of a message that {@link #hasOnlyId} from the properties of another one in its batch. */
+    @SuppressWarnings("deprecation") // this String constructor is correct for ASCII, and needs no decoder
+    public static String id(byte[] properties, long idNumber) {
+        int index = PropertyNames.UNIQUE_KEY.length() + 1;
+        byte[] id = Arrays.copyOfRange(properties, index, index + UniqueKeys.LENGTH);
+        BatchIds.writeNumber(idNumber, id, 0);
+        return new String(id, 0, 0, id.length);
     }
 }

@@ -7,6 +7,7 @@ import io.ternmq.protocol.message.OrderingKey;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.PropertyScanner;
 import io.ternmq.protocol.message.ReservedProperties;
+import io.ternmq.protocol.message.SysFlag;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -30,6 +31,7 @@ record EncodedDetails(
         int flag,
         int sysFlag)
         implements Supplier<StoredMessage.Details>, StoredMessage.OrderingKeyDecoder {
+    private static final StoredMessage.SenderHeaders NO_HEADERS = StoredMessage.SenderHeaders.of(Map.of());
 
     @Override
     public String orderingKey() {
@@ -40,6 +42,17 @@ record EncodedDetails(
     EncodedDetails with(long otherPosition, byte[] otherProperties) {
         return new EncodedDetails(
                 broker, topic, queueId, otherPosition, otherProperties, false, storeHost, flag, sysFlag);
+    }
+
+    /** Returns the decoded details of another message of the same batch, which has no property but its id. */
+    StoredMessage.Details withOnlyId(long otherPosition, String id) {
+        Map<String, String> reserved = Map.of(PropertyNames.UNIQUE_KEY, id);
+        if ((sysFlag & SysFlag.ORDERED_BY_KEY) != 0) {
+            reserved = new HashMap<>(reserved);
+            OrderingKey.keepIn(reserved, sysFlag);
+        }
+        var origin = new Origin(broker, topic, queueId, storeHost, otherPosition, reserved, false, flag);
+        return new StoredMessage.Details(id, NO_HEADERS, Map.of(), origin);
     }
 
     @Override

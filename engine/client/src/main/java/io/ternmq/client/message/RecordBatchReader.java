@@ -34,7 +34,7 @@ final class RecordBatchReader {
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private final MessageRecord record = new MessageRecord();
     private final DeltaRecord delta = new DeltaRecord();
-    private final List<StoredMessage> messages = new ArrayList<>();
+    private final ArrayList<StoredMessage> messages = new ArrayList<>();
     private int at;
     private long sentMs;
     private long storedMs;
@@ -90,8 +90,12 @@ final class RecordBatchReader {
             implements Supplier<StoredMessage.Details>, StoredMessage.OrderingKeyDecoder {
         @Override
         public StoredMessage.Details get() {
-            return base.with(position, BatchSlice.withIdNumber(base.properties(), idNumber))
-                    .get();
+            return base.withOnlyId(position, onlyId());
+        }
+
+        @Override
+        public String onlyId() {
+            return BatchSlice.id(base.properties(), idNumber);
         }
 
         @Override
@@ -152,6 +156,7 @@ final class RecordBatchReader {
         long baseOffset = record.queueOffset();
         long storeMs = record.storeTimestamp();
         EncodedDetails onlyId = null;
+        messages.ensureCapacity(messages.size() + batch.remainingCount());
         while (batch.next()) {
             long position = shared.position() + batch.index();
             Supplier<StoredMessage.Details> details;

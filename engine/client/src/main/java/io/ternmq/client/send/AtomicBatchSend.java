@@ -28,20 +28,18 @@ final class AtomicBatchSend extends Request {
     private final ServerConnection connection;
     private final List<WireMessage> messages;
     private final WireMessage first;
-    private final int bytes;
-    private final boolean hasBornTimes;
+    private final BatchBodyWriter body;
     private final CompletableFuture<List<SendReceipt>> result = new CompletableFuture<>();
 
     /** @param hasBornTimes whether each message keeps its own timestamp, rather than get that of the first */
     AtomicBatchSend(
             BatchRequests requests, ServerConnection connection, List<WireMessage> messages, boolean hasBornTimes) {
-        this.hasBornTimes = hasBornTimes;
         this.context = requests.context();
         this.requests = requests;
         this.connection = connection;
         this.messages = messages;
         this.first = messages.get(0);
-        this.bytes = messages.stream().mapToInt(WireMessage::batchedBytes).sum();
+        this.body = new BatchBodyWriter(messages, hasBornTimes);
     }
 
     /** Has no receipts if the batch spans partitions, and the server has rejected that. */
@@ -50,7 +48,7 @@ final class AtomicBatchSend extends Request {
     }
 
     int bytes() {
-        return bytes;
+        return body.length();
     }
 
     @Override
@@ -60,7 +58,7 @@ final class AtomicBatchSend extends Request {
 
     @Override
     protected int heldBytes() {
-        return bytes;
+        return body.length();
     }
 
     @Override
@@ -98,7 +96,7 @@ final class AtomicBatchSend extends Request {
         if (spansPartitions()) {
             SendFields.writeAcross(out, RequestCode.SEND_BATCH_MESSAGE, context, messages);
         } else {
-            requests.write(out, connection, first, new BatchBodyWriter(messages, hasBornTimes));
+            requests.write(out, connection, first, body);
         }
     }
 

@@ -165,9 +165,10 @@ public final class SendClient {
         Partition partition = partitions.apply(0);
         try {
             List<WireMessage> drafts = new ArrayList<>(messages.size());
+            long nowMs = clock.time();
             for (OutgoingMessage message : messages) {
                 rejectDelayed(message, "a batch");
-                drafts.add(encodeUncompressed(partitions.apply(drafts.size()), message));
+                drafts.add(encodeUncompressed(partitions.apply(drafts.size()), message, nowMs));
             }
             ServerConnection connection = connection(partition);
             AtomicBatchSend batch = new AtomicBatchSend(
@@ -261,7 +262,7 @@ public final class SendClient {
      * Encodes a batch entry without compression. A batch has only one compression flag, which applies to all of its
      * messages.
      */
-    private WireMessage encodeUncompressed(Partition partition, OutgoingMessage message) {
+    private WireMessage encodeUncompressed(Partition partition, OutgoingMessage message, long nowMs) {
         requireSupported(partition, message);
         byte[] properties = PropertiesText.encode(message);
         return new WireMessage(
@@ -271,7 +272,7 @@ public final class SendClient {
                 message.body(),
                 message.flag(),
                 0,
-                message.sentMs(clock.time()),
+                message.sentMs(nowMs),
                 message.routeSize());
     }
 

@@ -67,7 +67,7 @@ public final class MessageIds {
         @SuppressWarnings("deprecation") // this String constructor is correct for ASCII, and needs no decoder
         String next(long nowMs) {
             long earliest = (nowMs - startMs) << COUNTER_BITS;
-            long timeAndCounter = last.updateAndGet(before -> Math.max(before + 1, earliest));
+            long timeAndCounter = last.accumulateAndGet(earliest, (before, min) -> Math.max(before + 1, min));
             byte[] id = template.clone();
             for (int i = 0; i < DIGITS; i++) {
                 id[id.length - 1 - i] = HEX_DIGITS[(int) (timeAndCounter >>> (4 * i)) & 0xF];

@@ -152,9 +152,11 @@ public final class EngineProducer implements Producer {
         }
     }
 
-    /** Like {@link #sendAlone}, but the message can share a request, so its receipt has no details. */
-    public CompletableFuture<SendReceipt> sendShared(OutgoingMessage out) {
-        return attempts(out).start();
+    /** Like {@link #sendAlone}, for messages that are stored atomically in the partition of the first. */
+    public CompletableFuture<List<SendReceipt>> sendTogether(List<OutgoingMessage> messages) {
+        Dispatch<List<SendReceipt>> dispatch = Dispatch.of(
+                (partition, routeSize) -> engine.send(partition, OutgoingMessage.routedAmong(messages, routeSize)));
+        return new SendAttempts<>(sendGate, plan, messages.get(0).message(), dispatch).start();
     }
 
     /** Like {@link #sendAsync(Message)}, for a tool that sets system properties. It runs no interceptors. */

@@ -124,6 +124,38 @@ class ClientCommandsTest {
         assertThat(tern.bodies()).isEqualTo(lines.subList(0, 1_234));
         tern.succeed("sub many --group g-many --count 3766 --json");
         assertThat(tern.bodies()).isEqualTo(lines.subList(1_234, 5_000));
+
+        tern.succeed("list many --max 6000 --key k --partition 0");
+        List<String> browsed = tern.out().lines().toList();
+        assertThat(browsed).hasSize(5_000);
+        tern.succeed("list many --max 6000");
+        assertThat(tern.out().lines().toList()).isEqualTo(browsed);
+        tern.succeed("list many --from-offset 2345 --max 1500");
+        assertThat(tern.out().lines().toList()).isEqualTo(browsed.subList(2_345, 3_845));
+        tern.succeed("sub many --from earliest --count 5000");
+        assertThat(tern.out().lines().toList()).isEqualTo(browsed);
+    }
+
+    @Test
+    void manyLinesWithoutAKeyAreSpreadEvenlyAndListedWithTheirIds() {
+        List<String> lines =
+                IntStream.range(0, 30_000).mapToObj(i -> "line " + i).toList();
+        tern.succeed("topic create spread --partitions 3");
+        String pub = "pub spread --timeout 60 --connect " + server.address();
+        assertThat(tern.withInput(String.join("\n", lines), pub.split(" ", -1))).isEqualTo(ExitStatus.OK);
+
+        tern.succeed("list spread --max 40000");
+        assertThat(tern.out()
+                        .lines()
+                        .map(line -> line.substring(line.indexOf("line ")))
+                        .sorted()
+                        .toList())
+                .isEqualTo(lines.stream().sorted().toList());
+        tern.succeed("list spread --partition 2 --from-offset 9999");
+        List<String> last = tern.out().lines().toList();
+        assertThat(last).hasSize(1);
+        tern.succeed("list spread --id " + last.get(0).split("  ", -1)[2]);
+        assertThat(tern.out().lines().toList()).isEqualTo(last);
     }
 
     @Test

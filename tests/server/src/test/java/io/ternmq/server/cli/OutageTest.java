@@ -1,11 +1,15 @@
 package io.ternmq.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.client.json.JsonObject;
+import io.ternmq.server.ChildJvm;
+import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
@@ -14,6 +18,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +63,71 @@ class OutageTest {
             assertThat(list.out().lines().map(OutageTest::id)).containsExactlyInAnyOrderElementsOf(ids);
         } finally {
             server.close();
+        }
+    }
+
+    @Test
+    void linesWithAKeyKeepTheirOrderWhenTheServerIsKilled() throws Exception {
+        int port = NodePorts.find(1).get(0);
+        String address = "127.0.0.1:" + port;
+        var start = new ProcessBuilder(ChildJvm.tern(
+                        "server",
+                        "--port=" + port,
+                        "--data=" + folder.resolve("data"),
+                        "--set=grpc.enabled=false",
+                        "--set=mqtt.enabled=false"))
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("log").toFile());
+        List<String> lines =
+                IntStream.range(0, 100_000).mapToObj(i -> "line-" + i).toList();
+        var server = new AtomicReference<>(start.start());
+        var input = new ByteArrayInputStream(String.join("\n", lines).getBytes(StandardCharsets.UTF_8)) {
+            private boolean hasKilled;
+
+            @Override
+            public synchronized int read(byte[] bytes, int index, int length) {
+                if (!hasKilled && pos > count / 2) {
+                    hasKilled = true;
+                    server.get().destroyForcibly().onExit().join();
+                    assertThatCode(() -> server.set(start.start())).doesNotThrowAnyException();
+                }
+                return super.read(bytes, index, length);
+            }
+        };
+        try {
+            await().atMost(PATIENCE)
+                    .until(() -> pub.run("topic", "create", "logs", "--connect", address) == ExitStatus.OK);
+
+            assertThat(pub.runWithInput(input, "pub", "logs", "--key", "k", "--connect", address))
+                    .isEqualTo(ExitStatus.OK);
+
+            var tern = new ServerCommands(address);
+            tern.succeed("list logs --max 200000");
+            assertThat(tern.out()
+                            .lines()
+                            .map(line -> line.substring(line.indexOf("line-")))
+                            .toList())
+                    .isEqualTo(lines);
+        } finally {
+            server.get().destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void linesAreSentWhileTheInputPausesWithinALine() throws Exception {
+        var lines = new PipedOutputStream();
+        try (ServerFixture server = ServerFixture.start(folder.resolve("data"))) {
+            var input = new PipedInputStream(lines);
+            lines.write(("whole\n".repeat(50) + "hal").getBytes(StandardCharsets.UTF_8));
+            CompletableFuture<Integer> status = CompletableFuture.supplyAsync(
+                    () -> pub.runWithInput(input, "pub", "logs", "--connect", server.address()));
+
+            new ServerCommands(server.address()).succeed("sub logs --group g --count 50 --wait 60");
+
+            write(lines, "f");
+            lines.close();
+            assertThat(status.join()).isEqualTo(ExitStatus.OK);
+            assertThat(pub.out()).contains("sent 51 messages");
         }
     }
 

@@ -36,6 +36,11 @@ record AllMessages(ShardCalls calls) implements MessageAdmin {
     }
 
     @Override
+    public Records read(String topic, int partition, long offset, int countMax, int codecs) {
+        throw calls.shardRequired();
+    }
+
+    @Override
     public Tail tail(MessageQuery query, String cursor, int limit) {
         List<String> cursors = MessagePages.split(cursor, calls.shards().size());
         List<MessageView> items = new ArrayList<>();
