@@ -30,8 +30,9 @@ record CommandColumn(Path program, Path directory, JavaColumn java) implements C
     @Override
     public void create(Sample sample) throws IOException {
         java.create(sample);
-        Iterable<String> lines = IntStream.range(0, sample.count()).mapToObj(sample::text)::iterator;
-        Files.write(directory.resolve("in"), lines);
+        Files.write(
+                directory.resolve("in"),
+                IntStream.range(0, sample.count()).mapToObj(sample::text).toList());
     }
 
     @Override
