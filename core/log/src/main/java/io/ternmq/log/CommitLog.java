@@ -245,7 +245,7 @@ public final class CommitLog implements AutoCloseable {
             maintenance.add(new IndexUpkeep(indexes, checkpoints));
             maintenance.add(scrubber);
             maintenance.add(nowMs -> {
-                files.cache().trim(nowMs);
+                files.cache().trim();
                 return false;
             });
         } catch (IOException | RuntimeException e) {

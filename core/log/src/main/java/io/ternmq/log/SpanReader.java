@@ -241,11 +241,7 @@ final class SpanReader {
                     && isBatchAt(stored, position)
                     && stored.bodyCrc()
                             == scratch.checksumOf(space, StoredBatch.CHECKED_FROM, bytes - StoredBatch.CHECKED_FROM);
-            if (!isValid) {
-                return null;
-            }
-            files.cache().onVerified(position, space.clear());
-            return stored;
+            return isValid ? stored : null;
         } catch (IOException e) {
             return null;
         } finally {

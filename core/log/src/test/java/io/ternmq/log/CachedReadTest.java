@@ -86,27 +86,13 @@ class CachedReadTest {
     }
 
     @Test
-    void aBacklogIsReadFromItsFileOnlyTwice() {
+    void anEventLoopNeverReadsAFile() {
         sendBatch();
-        assertThat(read(readerThread)).containsExactly(0L);
+
+        assertThat(fixture.log.reader().isInMemory(0, 0, new IndexEntries(1))).isFalse();
         assertThatThrownBy(() -> read(eventLoop)).isInstanceOf(NotInMemoryException.class);
         assertThat(read(readerThread)).containsExactly(0L);
-
-        assertThat(fixture.log.reader().isInMemory(0, 0, new IndexEntries(1))).isTrue();
-        assertThat(read(eventLoop)).containsExactly(0L);
-        assertThat(fixture.log.cache().stats().missCount()).isEqualTo(2);
-    }
-
-    @Test
-    void aCorruptBatchIsNeverCached() {
-        fixture.disk.flipBit(FIRST, sendBatch() + 5_000, 0);
-
-        for (int i = 0; i < 4; i++) {
-            assertThat(read(readerThread)).isEmpty();
-        }
-
-        assertThat(fixture.log.cache().stats().sizeBytes()).isZero();
-        assertThat(fixture.reports).hasSize(1);
+        assertThat(fixture.log.cache().stats().missCount()).isEqualTo(1);
     }
 
     @Test

@@ -1,55 +1,31 @@
 package io.ternmq.log.segment;
 
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes of the log that are known to be intact: what the writer has just written, and the batches of a backlog that
- * several consumers read. Event loops read only from here. The page cache would not do: it evicts pages unnoticed, and
- * some file systems make a cached read wait for a write or a server that hangs.
+ * The bytes that the writer has written last, in a ring buffer. Event loops read only from here. The page cache would
+ * not do: it evicts pages unnoticed, and some file systems make a cached read wait for a write or a server that hangs.
  *
  * <p>The cache replaces a file read and its checksum, and nothing else. The index and the bounds still decide what is
- * committed or deleted. No entry can become stale, because an open log never uses a position twice.
+ * committed or deleted. No byte can become stale, because an open log never uses a position twice.
  *
- * <p>The cache is empty until a reader asks. It grows only while readers lag or share a backlog, and evicts its oldest
- * page first. Thread-safe; {@link #offers} and {@link #read} take no lock.
+ * <p>The cache is empty until a reader asks. Thread-safe, without locks: a reader copies, and then checks that the writer
+ * has not overwritten its range.
  */
 public final class LogCache {
-    /** Smaller batches of a backlog are not cached, because they would leave their pages mostly empty. */
-    public static final int SHARED_BYTES_MIN = 8 * 1024;
+    /** A reader that lags by more reads so much at once that a switch of threads costs little. */
+    static final int BYTES_MAX = 2 << 20;
 
-    /** The size for readers that keep up with the writer. */
-    static final int USUAL_BYTES = 1 << 20;
-
-    /** The cache shrinks after its readers have needed less for a whole interval. */
-    static final long DEMAND_INTERVAL_MS = 10_000;
-
-    /** The positions of batches that were read once. They cover 32 MiB of the log without a collision. */
-    private static final int SEEN_SLOTS = 4_096;
-
-    private final Map<Long, CachePage> pages = new ConcurrentHashMap<>();
-    private final Queue<CachePage> oldestFirst = new ArrayDeque<>();
-    private final AtomicLongArray seen = new AtomicLongArray(SEEN_SLOTS);
-    private final AtomicLong demandBytes = new AtomicLong();
     private final LongAdder hitCount = new LongAdder();
     private final LongAdder missCount = new LongAdder();
-    private LongSupplier allowance = () -> 0;
-    private long intervalBeginMs;
-    private volatile long earlierDemandBytes;
-    private volatile long allowedBytes;
+    private volatile LongSupplier allowance = () -> 0;
+    private volatile int capacityBytes;
     private volatile boolean followsWriter;
-    private volatile long writtenEnd;
-
-    /** Spares the writer and its closest readers the lookup. */
-    private volatile @Nullable CachePage newest;
+    private volatile @Nullable Ring ring;
 
     /**
      * @param hitCount the reads of records that the cache has served
@@ -57,10 +33,40 @@ public final class LogCache {
      */
     public record Stats(long hitCount, long missCount, long sizeBytes) {}
 
+    private static final class Ring {
+        /** Its length is a power of two. */
+        final byte[] bytes;
+
+        volatile long begin;
+        volatile long end;
+
+        Ring(int capacityBytes) {
+            bytes = new byte[capacityBytes];
+        }
+
+        int indexOf(long position) {
+            return (int) position & (bytes.length - 1);
+        }
+
+        boolean holds(long position, int length) {
+            return position + length <= end && position >= begin;
+        }
+    }
+
     /** Sets the most memory that the cache may use, which is none at first. {@link #trim} asks again. */
-    public synchronized void limitTo(LongSupplier bytesMax) {
+    public void limitTo(LongSupplier bytesMax) {
         allowance = bytesMax;
-        allowedBytes = bytesMax.getAsLong();
+        trim();
+    }
+
+    /** Gives up the memory if it is no longer allowed. Call it every few seconds. */
+    public void trim() {
+        int allowedBytes = Integer.highestOneBit((int) Math.min(BYTES_MAX, allowance.getAsLong()));
+        capacityBytes = allowedBytes;
+        Ring current = ring;
+        if (current != null && current.bytes.length > allowedBytes) {
+            ring = null;
+        }
     }
 
     /** Returns whether a read that begins at this position is likely to need no file. */
@@ -68,46 +74,32 @@ public final class LogCache {
         if (!followsWriter) {
             followsWriter = true;
         }
-        long lagBytes = writtenEnd - position;
-        if (lagBytes <= allowedBytes) {
-            demand(2 * lagBytes); // the writer continues during the read
-        }
-        CachePage page = find(position);
-        return page != null && page.rangeBegin(position, 1) >= 0;
-    }
-
-    private void demand(long bytes) {
-        if (bytes > USUAL_BYTES && bytes > demandBytes.get()) {
-            demandBytes.accumulateAndGet(bytes, Math::max);
-        }
+        Ring current = ring;
+        return current != null && current.holds(position, 1);
     }
 
     /** Returns the lowest position, but at least {@code from}, from which all bytes before {@code end} are cached. */
     public long cachedFrom(long from, long end) {
-        long position = end;
-        while (position > from) {
-            CachePage page = find(position - 1);
-            long begin = page == null ? -1 : page.rangeBegin(position - 1, 1);
-            if (begin < 0) {
-                return position;
-            }
-            position = begin;
-        }
-        return from;
+        Ring current = ring;
+        return current != null && current.holds(end - 1, 1) ? Math.max(from, current.begin) : end;
     }
 
     /**
      * Fills the buffer from a position of the log. Returns false, with its position unchanged, if any byte is missing.
      */
     public boolean read(ByteBuffer dst, long position) {
+        Ring current = ring;
         int length = dst.remaining();
-        for (int done = 0; done < length; ) {
-            int bytes = bytesInPage(position + done, length - done);
-            CachePage page = find(position + done);
-            if (page == null || !page.copyTo(dst, dst.position() + done, position + done, bytes)) {
-                return false;
-            }
-            done += bytes;
+        if (current == null || !current.holds(position, length)) {
+            return false;
+        }
+        int at = current.indexOf(position);
+        int beforeWrap = Math.min(length, current.bytes.length - at);
+        dst.put(dst.position(), current.bytes, at, beforeWrap);
+        dst.put(dst.position() + beforeWrap, current.bytes, 0, length - beforeWrap);
+        VarHandle.acquireFence();
+        if (position < current.begin) {
+            return false;
         }
         dst.position(dst.limit());
         hitCount.increment();
@@ -121,90 +113,28 @@ public final class LogCache {
 
     /** Copies whole entries that were just written to a file. Writer thread only. */
     void onWritten(long position, ByteBuffer src, int index, int length) {
-        writtenEnd = position + length;
-        if (followsWriter) {
-            int skipped = (int) Math.max(0, length - capacityBytes());
-            put(position + skipped, src, index + skipped, length - skipped);
+        int capacity = followsWriter ? capacityBytes : 0;
+        if (capacity == 0) {
+            return;
         }
-    }
-
-    /**
-     * Offers a batch that was read from a file and has passed its checksum. It is cached from its second read on, so
-     * that a backlog with one consumer costs neither a copy nor memory.
-     *
-     * @param batch has the batch from index 0 to its limit
-     */
-    public void onVerified(long position, ByteBuffer batch) {
-        int slot = (int) (position / SHARED_BYTES_MIN % SEEN_SLOTS);
-        if (batch.limit() >= SHARED_BYTES_MIN && seen.getAndSet(slot, position) == position) {
-            demand(Long.MAX_VALUE);
-            if (batch.limit() <= capacityBytes() / 2) {
-                put(position, batch, 0, batch.limit());
-            }
+        Ring current = ring;
+        if (current == null || current.bytes.length != capacity) {
+            current = new Ring(capacity);
+            ring = current;
         }
-    }
-
-    private void put(long position, ByteBuffer src, int index, int length) {
-        for (int done = 0; done < length; ) {
-            int bytes = bytesInPage(position + done, length - done);
-            CachePage page = find(position + done);
-            page = page == null ? add(CachePage.beginOf(position + done)) : page;
-            if (page != null) {
-                page.fill(position + done, src, index + done, bytes);
-            }
-            done += bytes;
-        }
-    }
-
-    private static int bytesInPage(long position, int length) {
-        return (int) Math.min(length, CachePage.beginOf(position) + CachePage.BYTES - position);
-    }
-
-    private @Nullable CachePage find(long position) {
-        long begin = CachePage.beginOf(position);
-        CachePage page = newest;
-        return page != null && page.begin() == begin && !page.isEvicted() ? page : pages.get(begin / CachePage.BYTES);
-    }
-
-    /** Returns null if there is no memory even for one page. */
-    private synchronized @Nullable CachePage add(long begin) {
-        CachePage page = find(begin);
-        long countMax = capacityBytes() / CachePage.BYTES;
-        if (page == null && countMax > 0) {
-            page = new CachePage(begin, oldestFirst.size() < countMax ? new byte[CachePage.BYTES] : evictOldest());
-            oldestFirst.add(page);
-            pages.put(begin / CachePage.BYTES, page);
-            newest = page;
-        }
-        return page;
-    }
-
-    private byte[] evictOldest() {
-        CachePage oldest = oldestFirst.remove();
-        pages.remove(oldest.begin() / CachePage.BYTES);
-        if (oldestFirst.isEmpty()) {
-            newest = null;
-        }
-        return oldest.evict();
-    }
-
-    private long capacityBytes() {
-        return Math.min(allowedBytes, Math.max(USUAL_BYTES, Math.max(demandBytes.get(), earlierDemandBytes)));
-    }
-
-    /** Gives up the memory that is no longer allowed or needed. Call it every few seconds. */
-    public synchronized void trim(long nowMs) {
-        allowedBytes = allowance.getAsLong();
-        if (Math.abs(nowMs - intervalBeginMs) >= DEMAND_INTERVAL_MS) {
-            intervalBeginMs = nowMs;
-            earlierDemandBytes = demandBytes.getAndSet(0);
-        }
-        while (oldestFirst.size() > capacityBytes() / CachePage.BYTES) {
-            byte[] unused = evictOldest();
-        }
+        long end = position + length;
+        current.begin = Math.max(current.end == position ? current.begin : position, end - capacity);
+        VarHandle.storeStoreFence(); // readers must see the new begin before any overwritten byte
+        int kept = Math.min(length, capacity);
+        int at = current.indexOf(end - kept);
+        int beforeWrap = Math.min(kept, capacity - at);
+        src.get(index + length - kept, current.bytes, at, beforeWrap);
+        src.get(index + length - kept + beforeWrap, current.bytes, 0, kept - beforeWrap);
+        current.end = end;
     }
 
     public Stats stats() {
-        return new Stats(hitCount.sum(), missCount.sum(), (long) pages.size() * CachePage.BYTES);
+        Ring current = ring;
+        return new Stats(hitCount.sum(), missCount.sum(), current == null ? 0 : current.bytes.length);
     }
 }
