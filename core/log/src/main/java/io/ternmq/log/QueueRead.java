@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueRead {
     /** Up to about this size, reading across a gap of other queues' messages is cheaper than another system call. */
-    private static final int GAP_BYTES_MAX = 32 * 1024;
+    private static final int GAP_BYTES_MAX = 4 * 1024;
 
     /** From this size on, a system call that reads a batch to its place in the response is cheaper than a copy. */
     private static final int IN_PLACE_BYTES_MIN = 8 * 1024;

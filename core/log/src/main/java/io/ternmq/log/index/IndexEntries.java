@@ -198,6 +198,18 @@ public final class IndexEntries {
         tagHashes[count++] = tagHash;
     }
 
+    /** Adds messages of one batch, whose positions and checksums ascend by one. */
+    void addRun(long position, int size, int crc, int tagHash, int runCount) {
+        int begin = count;
+        for (int i = 0; i < runCount; i++) {
+            positions[begin + i] = position + i;
+            crcs[begin + i] = crc + i;
+        }
+        count += runCount;
+        Arrays.fill(sizes, begin, count, size);
+        Arrays.fill(tagHashes, begin, count, tagHash);
+    }
+
     void truncate(long endOffset) {
         if (endOffset < firstOffset + count) {
             count = (int) Math.max(0, endOffset - firstOffset);

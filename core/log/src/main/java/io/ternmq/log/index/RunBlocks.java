@@ -112,13 +112,14 @@ final class RunBlocks {
             }
             boolean isDeleted = range.isDeleted(run.position());
             int i = at == NO_RUN ? 0 : slot - firstSlot(buffer, at);
-            do {
-                if (isRemoved(buffer, block, slot++) || isDeleted) {
-                    dst.add(run.position() + i, 0, BlockLayout.REMOVED, 0);
-                } else {
-                    dst.add(run.position() + i, run.size(), run.crc() + i, run.tagHash());
-                }
-            } while (++i < run.count() && slot < fromSlot + countMax);
+            int end = Math.min(slot + run.count() - i, fromSlot + countMax);
+            int keptCount = isDeleted ? 0 : firstRemoved(buffer, block, slot, end) - slot;
+            if (keptCount == 0) {
+                dst.add(run.position() + i, 0, BlockLayout.REMOVED, 0);
+            } else {
+                dst.addRun(run.position() + i, run.size(), run.crc() + i, run.tagHash(), keptCount);
+            }
+            slot += Math.max(1, keptCount);
         }
         return slot - fromSlot;
     }
@@ -215,6 +216,17 @@ final class RunBlocks {
 
     private static boolean isRemoved(UnsafeBuffer buffer, int block, int slot) {
         return (buffer.getInt(bitmapAt(block, slot), BIG_ENDIAN) >>> slot & 1) != 0;
+    }
+
+    /** Returns the first removed slot of a range, or else its end. */
+    private static int firstRemoved(UnsafeBuffer buffer, int block, int fromSlot, int endSlot) {
+        for (int slot = fromSlot; slot < endSlot; slot += Integer.SIZE - slot % Integer.SIZE) {
+            int bits = buffer.getInt(bitmapAt(block, slot), BIG_ENDIAN) >>> slot;
+            if (bits != 0) {
+                return Math.min(endSlot, slot + Integer.numberOfTrailingZeros(bits));
+            }
+        }
+        return endSlot;
     }
 
     private static long withComplement(int bitmap) {

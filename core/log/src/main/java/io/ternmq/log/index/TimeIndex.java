@@ -23,7 +23,7 @@ public final class TimeIndex {
     /** Beyond one for each queue. That is 2 MB of heap, and 1 MB of a checkpoint. Chunks grow with the log instead. */
     private static final int CHUNKS_MAX = 32_768;
 
-    private static final long CHUNK_BYTES_MIN = 64 * 1024;
+    private static final long CHUNK_BYTES_MIN = 16 * 1024;
     private static final int QUEUES_PER_SLICE = 4_096;
 
     private final int chunksMax;

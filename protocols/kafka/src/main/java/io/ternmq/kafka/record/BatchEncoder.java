@@ -189,13 +189,18 @@ public final class BatchEncoder {
             return false;
         }
         Slice last = slices.isEmpty() ? null : slices.get(slices.size() - 1);
-        if (last != null && last.outIndex == start && bytes <= MOVED_BYTES_MAX) {
+        if (bytes > MOVED_BYTES_MAX || (last == null && start == 0)) {
+            slices.add(new Slice(source, stored.bodyIndex(), bytes, start));
+            slicesBytes += bytes;
+        } else if (last != null && last.outIndex == start) {
             source.put(last.end, source, stored.bodyIndex(), bytes);
             last.end += bytes;
-        } else {
-            slices.add(new Slice(source, stored.bodyIndex(), bytes, start));
+            slicesBytes += bytes;
+        } else { // it follows an encoded batch, such as a transaction's marker
+            reserve(bytes + HEADER_BYTES);
+            source.get(stored.bodyIndex(), out, start, bytes);
+            start += bytes;
         }
-        slicesBytes += bytes;
         length = start + HEADER_BYTES;
         return true;
     }
