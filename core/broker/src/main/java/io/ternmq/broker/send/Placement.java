@@ -37,9 +37,9 @@ import io.ternmq.shard.timer.TimerCallRule;
 import io.ternmq.shard.timer.TimerKey;
 import io.ternmq.shard.timer.TimerRule;
 import io.ternmq.shard.transaction.HalfRule;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongFunction;
@@ -127,13 +127,13 @@ final class Placement {
         return writer.options().retriesUnmarked()
                         && writer.properties().isTimed()
                         && writer.properties().uniqueKeyLength() > 0
-                ? SendAttempt.indexHash(request.topic().name(), writer.property(PropertyNames.UNIQUE_KEY))
+                ? SendAttempt.indexHash(request.topic().name(), writer.uniqueKey())
                 : 0;
     }
 
     private static AppendRule once(Request request, RecordWriter writer, LongFunction<AppendRule> rule) {
         return new TimerCallRule(
-                request.topic(), writer.options().call(), writer.property(PropertyNames.UNIQUE_KEY), rule);
+                request.topic(), writer.options().call(), writer.uniqueKey(), rule);
     }
 
     /**
@@ -261,12 +261,10 @@ final class Placement {
         if (dueMs <= nowMs) {
             return null;
         }
-        String topic = request.topic().name();
-        Map<String, String> updated = makeWait(request, writer, properties -> {
-            TimerRule.addDestination(properties, topic, request.queueId(), dueMs);
-            followKey(request, properties);
-        });
-        return new TimerKey(topic, updated.getOrDefault(PropertyNames.UNIQUE_KEY, ""), dueMs);
+        Map<String, String> added = new LinkedHashMap<>();
+        TimerRule.addDestination(added, request.topic().name(), request.queueId(), dueMs);
+        makeWait(request, writer, added);
+        return new TimerKey(request.topic().name(), writer.uniqueKey(), dueMs);
     }
 
     /**
@@ -285,11 +283,12 @@ final class Placement {
     }
 
     private SendCommand withDelayLevel(Request request, RecordWriter writer, int level) {
-        makeWait(request, writer, updated -> {
-            TimerRule.removeTimerProperties(updated);
-            DelayRule.delay(updated, request.topic().name(), request.queueId(), level);
-            followKey(request, updated);
-        });
+        if (writer.properties().isTimed()) {
+            writer.change(TimerRule::removeTimerProperties);
+        }
+        Map<String, String> added = new LinkedHashMap<>();
+        DelayRule.delay(added, request.topic().name(), request.queueId(), level);
+        makeWait(request, writer, added);
         int queueId = DelayLevels.queueId(level);
         EncodedMessage message = write(request, writer, Names.SCHEDULE_TOPIC, queueId);
         int queueNo = systemTopic(Names.SCHEDULE_TOPIC).queueNo(queueId);
@@ -325,12 +324,12 @@ final class Placement {
         if (dueMs == TimerRule.NOT_TIMED) {
             throw new RejectedException(ErrorCode.ILLEGAL, job.missingDelay());
         }
-        makeWait(request, writer, properties -> {
-            TimerRule.addDestination(properties, topic, request.queueId(), Math.max(nowMs, dueMs));
-            Destination.alwaysFollowKey(properties, request.queueId());
-            properties.put(PropertyNames.JOB_KEY, job.key());
-        });
-        var rule = new JobRule(request.topic(), writer.options().call(), writer.property(PropertyNames.UNIQUE_KEY));
+        Map<String, String> added = new LinkedHashMap<>();
+        TimerRule.addDestination(added, topic, request.queueId(), Math.max(nowMs, dueMs));
+        Destination.followKey(added, request.queueId());
+        added.put(PropertyNames.JOB_KEY, job.key());
+        makeWait(request, writer, added);
+        var rule = new JobRule(request.topic(), writer.options().call(), writer.uniqueKey());
         return command(request, writer, rule, request.queueNo(), null, write(request, writer, Names.TIMER_TOPIC, 0));
     }
 
@@ -386,14 +385,11 @@ final class Placement {
     }
 
     private SendCommand half(Request request, RecordWriter writer) {
-        Map<String, String> updated = makeWait(request, writer, properties -> {
+        Map<String, String> updated = writer.change(properties -> {
             HalfRule.prepare(
-                    properties,
-                    request.topic().name(),
-                    request.queueId(),
-                    writer.options().producerGroup());
-            followKey(request, properties);
+                    properties, request.topic().name(), request.queueId(), writer.options().producerGroup());
             HalfRule.preparedBy(properties, request.client().id());
+            addWaiting(request, writer, properties);
         });
         EncodedMessage message = write(request, writer, Names.HALF_TOPIC, 0);
         int queueNo = systemTopic(Names.HALF_TOPIC).queueNo(0);
@@ -416,22 +412,25 @@ final class Placement {
                         writer.properties().uniqueKeyLength());
     }
 
+    private void makeWait(Request request, RecordWriter writer, Map<String, String> added) {
+        addWaiting(request, writer, added);
+        writer.set(added);
+    }
+
     /**
-     * Changes the properties of a message that reaches its topic later, and names the quota that pays until then. A
-     * rescheduled message keeps its payer.
+     * Adds the properties of any message that reaches its topic later. It follows its key, unless its sender has fixed
+     * the queue, and it names the quota that pays until then. A rescheduled message keeps its payer.
      */
-    private Map<String, String> makeWait(Request request, RecordWriter writer, Consumer<Map<String, String>> change) {
+    private void addWaiting(Request request, RecordWriter writer, Map<String, String> properties) {
+        if (request.route() != null
+                && Destination.queueOfKey(writer.propertiesMap(), request.topic()) == request.queueId()) {
+            Destination.followKey(properties, request.queueId());
+        }
         UserQuota quota = quotas.apply(request.client().payer());
         String topic = request.topic().name();
         Payer payer = quota != null && request.client().paysFor(topic) ? quota.payer(topic) : null;
-        return writer.change(
-                payer == null ? change : change.andThen(all -> all.putIfAbsent(PropertyNames.PAYER, payer.format())));
-    }
-
-    /** A sender that has fixed the queue itself keeps it. */
-    private static void followKey(Request request, Map<String, String> properties) {
-        if (request.route() != null) {
-            Destination.followKey(properties, request.topic(), request.queueId());
+        if (payer != null && !writer.properties().hasPayer()) {
+            properties.put(PropertyNames.PAYER, payer.format());
         }
     }
 

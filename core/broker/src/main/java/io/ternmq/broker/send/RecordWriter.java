@@ -271,6 +271,11 @@ final class RecordWriter {
         return properties.isDelayed() ? DelayRule.level(property(PropertyNames.DELAY_LEVEL)) : 0;
     }
 
+    /** Returns the message's id; empty if it has none. */
+    String uniqueKey() {
+        return fields.propertiesBytes().getStringWithoutLengthUtf8(properties.uniqueKeyIndex(), properties.uniqueKeyLength());
+    }
+
     /** Returns a property's value; empty if it is not set. */
     String property(String name) {
         return Objects.requireNonNullElse(findProperty(name), "");
@@ -293,6 +298,11 @@ final class RecordWriter {
         change.accept(changed);
         setProperties(MessageProperties.format(changed));
         return changed;
+    }
+
+    /** Sets these properties, whose names are ASCII. Unlike {@link #change}, it decodes none of the others. */
+    void set(Map<String, String> added) {
+        setProperties(MessageProperties.with(fields.propertiesBytes(), added));
     }
 
     private void setProperties(byte[] encoded) {

@@ -46,16 +46,14 @@ public final class StoredBatch {
             BatchSummary summary,
             String firstId,
             MessageFields record) {
-        var body = new UnsafeBuffer(new byte[bodyBytes(batch, trailer, summary)]);
-        body.putBytes(0, batch, 0, batch.limit());
+        var end = ByteBuffer.allocate(bodyBytes(batch, trailer, summary) - batch.limit());
         if (trailer != null) {
-            body.putBytes(batch.limit(), trailer.bytes);
+            end.put(trailer.bytes);
         }
-        body.putInt(body.capacity() - Integer.BYTES, summary.recordsBytes(), BIG_ENDIAN);
-        record.asBatch()
+        end.putInt(end.capacity() - Integer.BYTES, summary.recordsBytes());
+        record.batch(new UnsafeBuffer(batch, 0, batch.limit()), end.array())
                 .bornTimestamp(summary.maxTimestampMs())
-                .properties(MessageProperties.format(Map.of(), firstId))
-                .body(body, 0, body.capacity());
+                .properties(MessageProperties.format(Map.of(), firstId));
     }
 
     /**

@@ -14,12 +14,14 @@ public final class MessageFields {
             new UnsafeBuffer(MessageProperties.format(Map.of(PropertyNames.MSG_REGION, PropertyNames.DEFAULT_REGION)));
 
     private static final UnsafeBuffer NO_REGION = new UnsafeBuffer(0, 0);
+    private static final byte[] NO_BYTES = {};
 
     private final UnsafeBuffer topicBytes = new UnsafeBuffer(0, 0);
     private final UnsafeBuffer propertiesBytes = new UnsafeBuffer(0, 0);
     private DirectBuffer body = new UnsafeBuffer(0, 0);
     private int bodyIndex;
     private int bodyLength;
+    private byte[] bodyEnd = NO_BYTES;
     private int queueId;
     private int flag;
     private int sysFlag;
@@ -39,6 +41,7 @@ public final class MessageFields {
         body = propertiesBytes;
         bodyIndex = 0;
         bodyLength = 0;
+        bodyEnd = NO_BYTES;
         queueId = 0;
         flag = 0;
         sysFlag = 0;
@@ -60,10 +63,16 @@ public final class MessageFields {
         return this;
     }
 
-    /** Marks the record as a {@link io.ternmq.protocol.batch.StoredBatch}. */
-    public MessageFields asBatch() {
+    /** Makes the record a {@link io.ternmq.protocol.batch.StoredBatch}, whose body is the batch and then its end. */
+    public MessageFields batch(DirectBuffer batch, byte[] end) {
         isBatch = true;
-        return this;
+        bodyEnd = end;
+        return body(batch, 0, batch.capacity() + end.length);
+    }
+
+    /** Returns the last bytes of the body, which {@link #body} lacks. Only a batch has any. */
+    byte[] bodyEnd() {
+        return bodyEnd;
     }
 
     boolean isBatch() {

@@ -1,9 +1,9 @@
 package io.ternmq.protocol.message;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -49,16 +49,37 @@ public final class MessageProperties {
 
     /** Removes the properties with these ASCII names. The others keep their bytes, even if those are not UTF-8. */
     public static byte[] without(byte[] encoded, String... names) {
-        var kept = new ByteArrayOutputStream(encoded.length);
-        PropertyScanner scanner = new PropertyScanner().wrap(new UnsafeBuffer(encoded), 0, encoded.length);
+        return replace(new UnsafeBuffer(encoded), List.of(names), new byte[0]);
+    }
+
+    /** Sets the properties with these ASCII names. The others keep their bytes, and are not decoded. */
+    public static byte[] with(DirectBuffer encoded, Map<String, String> added) {
+        return replace(encoded, List.copyOf(added.keySet()), format(added));
+    }
+
+    private static byte[] replace(DirectBuffer encoded, List<String> names, byte[] appended) {
+        byte[] result = new byte[encoded.capacity() + 1 + appended.length];
+        int end = 0;
+        PropertyScanner scanner = new PropertyScanner().wrap(encoded, 0, encoded.capacity());
         while (scanner.next()) {
-            if (Arrays.stream(names).noneMatch(scanner::nameIs)) {
-                int start = scanner.valueIndex() - 1 - scanner.nameLength();
-                int end = Math.min(scanner.valueIndex() + scanner.valueLength() + 1, encoded.length);
-                kept.write(encoded, start, end - start);
+            if (!hasName(scanner, names)) {
+                int length = scanner.nameLength() + 1 + scanner.valueLength();
+                encoded.getBytes(scanner.valueIndex() - 1 - scanner.nameLength(), result, end, length);
+                end += length;
+                result[end++] = ENTRY_SEPARATOR;
             }
         }
-        return kept.toByteArray();
+        System.arraycopy(appended, 0, result, end, appended.length);
+        return Arrays.copyOf(result, end + appended.length);
+    }
+
+    private static boolean hasName(PropertyScanner scanner, List<String> names) {
+        for (int i = 0; i < names.size(); i++) {
+            if (scanner.nameIs(names.get(i))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

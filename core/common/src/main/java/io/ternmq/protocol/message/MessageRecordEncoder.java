@@ -62,8 +62,8 @@ public final class MessageRecordEncoder {
         int bodyLengthAt = index + MessageRecordLayout.bodyLength(sysFlag);
         encodeVariableParts(fields, dst, bodyLengthAt);
         // Compute the checksum over the copied body: the copy is in the CPU cache, and our own buffer can be read in
-        // place.
-        int bodyCrc = checksum.of(dst, bodyLengthAt + Integer.BYTES, fields.bodyLength());
+        // place. A batch gets its checksum from the log.
+        int bodyCrc = fields.isBatch() ? 0 : checksum.of(dst, bodyLengthAt + Integer.BYTES, fields.bodyLength());
         dst.putInt(index + MessageRecordLayout.BODY_CRC, bodyCrc, BIG_ENDIAN);
     }
 
@@ -76,8 +76,12 @@ public final class MessageRecordEncoder {
         int at = bodyLengthAt;
         dst.putInt(at, fields.bodyLength(), BIG_ENDIAN);
         at += Integer.BYTES;
-        dst.putBytes(at, fields.body(), fields.bodyIndex(), fields.bodyLength());
+        byte[] bodyEnd = fields.bodyEnd();
+        dst.putBytes(at, fields.body(), fields.bodyIndex(), fields.bodyLength() - bodyEnd.length);
         at += fields.bodyLength();
+        if (fields.isBatch()) {
+            dst.putBytes(at - bodyEnd.length, bodyEnd);
+        }
 
         DirectBuffer topic = fields.topicBytes();
         if (magic(fields) == MessageRecordLayout.MAGIC_V1) {

@@ -66,6 +66,14 @@ class MessagePropertiesTest {
         assertThatThrownBy(() -> MessageProperties.format(Map.of("a", ""))).hasMessageContaining("a: ''");
     }
 
+    @Test
+    void setsPropertiesAndKeepsTheBytesOfTheOthers() {
+        byte[] encoded = {'a', 1, 'x', 2, 'b', 1, (byte) 0xFF, 2, 'a', 1, 'y', 2, 'c', 1, 'z'};
+
+        assertThat(MessageProperties.with(new UnsafeBuffer(encoded), Map.of("a", "v")))
+                .containsExactly('b', 1, 0xFF, 2, 'c', 1, 'z', 2, 'a', 1, 'v', 2);
+    }
+
     @Property(seed = "1")
     void readsBackWhatItWrote(@ForAll Map<@NotEmpty String, @NotEmpty String> anything) {
         Map<String, String> properties = new LinkedHashMap<>();

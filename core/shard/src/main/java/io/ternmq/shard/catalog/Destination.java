@@ -67,15 +67,8 @@ public final class Destination {
         return properties.getOrDefault(PropertyNames.UNIQUE_KEY, "");
     }
 
-    /** Lets a message follow its key, if the given queue is that key's. */
-    public static void followKey(Map<String, String> properties, Topic topic, int queueId) {
-        if (queueOfKey(properties, topic) == queueId) {
-            properties.put(PropertyNames.REAL_QUEUE_ID, FOLLOWS_KEY + queueId);
-        }
-    }
-
-    /** Like {@link #followKey}, for a message that waits in a shard that its key has not chosen. */
-    public static void alwaysFollowKey(Map<String, String> properties, int queueId) {
+    /** Lets a message follow its key from this queue. */
+    public static void followKey(Map<String, String> properties, int queueId) {
         properties.put(PropertyNames.REAL_QUEUE_ID, FOLLOWS_KEY + queueId);
     }
 
@@ -104,7 +97,7 @@ public final class Destination {
     }
 
     /** Returns -1 if no key selects the queue. */
-    private static int queueOfKey(Map<String, String> properties, Topic topic) {
+    public static int queueOfKey(Map<String, String> properties, Topic topic) {
         String key = key(properties, topic);
         return key == null || topic.writeQueues() == 0 ? -1 : Partitioner.unifiedQueue(topic, key);
     }

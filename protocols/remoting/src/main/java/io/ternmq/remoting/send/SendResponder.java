@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Responds to a send. Until the response, it holds the send's records in a buffer allocated from the connection. */
 final class SendResponder implements ProduceCallback {
+    /** Up to this size, an array costs less than a buffer from the pool. */
+    private static final int UNPOOLED_BYTES_MAX = 512;
+
     private final Exchange exchange;
     private final MessageIdWriter ids;
     private final String brokerName;
@@ -35,8 +38,15 @@ final class SendResponder implements ProduceCallback {
 
     @Override
     public void allocate(UnsafeBuffer view, int bytes) {
+        if (records == null && bytes <= UNPOOLED_BYTES_MAX) {
+            ProduceCallback.super.allocate(view, bytes);
+            return;
+        }
         if (records == null) {
             records = exchange.connection().allocate(bytes);
+            if (view.capacity() > 0) {
+                records.writeBytes(view.byteArray());
+            }
         } else {
             records.capacity(bytes);
         }
@@ -50,16 +60,15 @@ final class SendResponder implements ProduceCallback {
         RemotingFrameEncoder response = exchange.begin(ResponseCode.SUCCESS, null);
         if (listsIds) {
             int idBytes = ids.write(stored);
-            response.field("msgId", ids.buffer(), 0, idBytes);
+            // Without the last two fields, RocketMQ's clients do not send message traces.
+            response.field("msgId", ids.buffer(), 0, idBytes)
+                    .field(PropertyNames.MSG_REGION, PropertyNames.DEFAULT_REGION)
+                    .field(PropertyNames.TRACE_ON, "true");
         } else {
             response.field(BatchCompression.FIELD, BatchCompression.available());
         }
         response.field("queueId", stored.queueId(0))
                 .field("queueOffset", stored.offset(0))
-                .field(
-                        PropertyNames.MSG_REGION,
-                        PropertyNames.DEFAULT_REGION) // Without this field, clients do not send message traces.
-                .field(PropertyNames.TRACE_ON, "true")
                 .field("recallHandle", stored.recallHandle(brokerName))
                 .field(StoredOffset.FIELD, stored.areContiguous() ? null : places(stored))
                 .field(StoredOffset.BROKERS_FIELD, otherBrokers(stored));
