@@ -335,7 +335,7 @@ public final class LogTailers<M extends TailedMessage> {
     }
 
     private void onAdvanced(int queueNo) {
-        String topic = reads.topicName(queueNo);
+        String topic = persistentFilters.isEmpty() ? null : reads.topicName(queueNo);
         if (topic != null && persistentFilters.hasFilterOn(topic)) {
             dirtyQueues.add(queueNo);
         }

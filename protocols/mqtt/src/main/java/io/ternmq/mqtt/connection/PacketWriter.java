@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write surfaces as a closed connection.
 final class PacketWriter {
     private static final int CHUNK_BYTES_MAX = 64 * 1024;
-    private static final int GATHERED_BYTES_MIN = 128;
+    private static final int GATHERED_BYTES_MIN = 512;
     private static final int GATHERED_BYTES_MAX = 16 * 1024;
     private static final int CONTROL_PACKET_BYTES = 64;
 
@@ -128,8 +128,7 @@ final class PacketWriter {
     private ByteBuf room(int bytes) {
         ByteBuf out = gathered;
         if (out == null || out.writableBytes() < bytes) {
-            int usualBytes =
-                    out == null ? 0 : Math.max(GATHERED_BYTES_MIN, Math.min(GATHERED_BYTES_MAX, 2 * out.capacity()));
+            int usualBytes = out == null ? GATHERED_BYTES_MIN : Math.min(GATHERED_BYTES_MAX, 2 * out.capacity());
             passOn();
             out = channel.alloc().ioBuffer(Math.max(bytes, usualBytes));
             gathered = out;
