@@ -109,6 +109,19 @@ class StoreServerTest {
         assertThat(b.send("POST", forged + "/acknowledge", "").statusCode()).isEqualTo(400);
     }
 
+    @Test
+    void aReceiveWithoutAWaitFindsWhatIsStored() throws Exception {
+        startOne();
+        a.text("PUT", "topics/orders", "{\"partitions\":2}");
+        for (String wait : List.of("", "&wait=1ms", "&wait=10ms", "")) {
+            a.text("POST", "topics/orders/messages", "{\"body\":\"order\"}");
+            String take = "groups/billing/take?topic=orders&lease=1h" + wait;
+
+            assertThat(a.json("POST", take, "").findValuesAsText("body")).containsExactly("order");
+            assertThat(a.json("POST", take, "").get("items")).isEmpty();
+        }
+    }
+
     @ParameterizedTest
     @MethodSource("io.ternmq.server.DatabaseServers#kinds")
     void aPythonScriptConsumesWhatAnApplicationSends(DatabaseKind kind) throws Exception {

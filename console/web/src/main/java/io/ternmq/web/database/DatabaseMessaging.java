@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * Handles HTTP sends, receives and acknowledgements for a queue in a database. A message received through one server
@@ -41,10 +42,10 @@ import java.util.concurrent.CompletableFuture;
  */
 final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
 
-    /**
-     * The minimum wait of a receive. Even a receive that asks for no wait needs time for the background database read.
-     */
-    private static final long WAIT_MS_MIN = 1_000;
+    /** How long a receive with a shorter wait may take while its messages are loaded in the background. */
+    private static final long LOADING_MS_MAX = 1_000;
+
+    private static final long LOADING_STEP_MS = 5;
 
     private static final int RESPONSE_BYTES_MAX = 4 << 20;
 
@@ -139,13 +140,38 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
         return new HttpMembers.Key(take.group(), wanted.topic(), filter, group.id());
     }
 
-    private static CompletableFuture<List<LeasedMessage>> lease(
+    private CompletableFuture<List<LeasedMessage>> lease(
             GroupMember member, Take take, CompletableFuture<Boolean> cancelled) {
+        BooleanSupplier isLoaded = leases.loading(take.group(), take.subscription().topic());
+        long untilMs = engine.clock().millis() + LOADING_MS_MAX;
+        return lease(member, take, take.waitMs(), cancelled)
+                .thenCompose(leased -> orOnceLoaded(leased, member, take, isLoaded, untilMs, cancelled));
+    }
+
+    /** An empty response must mean an empty queue, however short the wait was. */
+    private CompletableFuture<List<LeasedMessage>> orOnceLoaded(
+            List<LeasedMessage> leased,
+            GroupMember member,
+            Take take,
+            BooleanSupplier isLoaded,
+            long untilMs,
+            CompletableFuture<Boolean> cancelled) {
+        if (!leased.isEmpty() || cancelled.isDone() || engine.clock().millis() >= untilMs) {
+            return CompletableFuture.completedFuture(leased);
+        }
+        return isLoaded.getAsBoolean()
+                ? lease(member, take, 0, cancelled)
+                : lease(member, take, LOADING_STEP_MS, cancelled)
+                        .thenCompose(next -> orOnceLoaded(next, member, take, isLoaded, untilMs, cancelled));
+    }
+
+    private static CompletableFuture<List<LeasedMessage>> lease(
+            GroupMember member, Take take, long waitMs, CompletableFuture<Boolean> cancelled) {
         CompletableFuture<List<LeasedMessage>> leasing = member.receive(new GroupMember.LeaseRequest(
                 take.subscription().topic(),
                 take.count(),
                 Duration.ofMillis(Math.max(1, take.leaseMs())),
-                Duration.ofMillis(Math.max(WAIT_MS_MIN, take.waitMs()))));
+                Duration.ofMillis(waitMs)));
         var unused = cancelled.thenRun(() -> leasing.complete(List.of()));
         return leasing;
     }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -237,6 +238,16 @@ public final class DetachedLeases {
             throw lost();
         }
         return next;
+    }
+
+    /**
+     * Returns a condition that holds once this process has loaded the messages that are stored now. Until then, a receive
+     * may find none although there are some. Only a later receive starts the loading.
+     */
+    public BooleanSupplier loading(String group, String topic) {
+        GroupTopic local = assignor.consumed(group, topic);
+        long receive = local == null ? 0 : local.receives() + 1;
+        return () -> local != null && local.hasLoaded(receive);
     }
 
     /**

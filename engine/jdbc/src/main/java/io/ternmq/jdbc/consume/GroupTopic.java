@@ -50,6 +50,9 @@ final class GroupTopic {
     /** Prefetching continues for this long after a receive, since another one is likely to follow. */
     private static final long PREFETCH_LINGER_MS = 500;
 
+    /** A process that has only some of the partitions after this time shares them with others. */
+    private static final long CLAIMING_MS_MAX = 1_000;
+
     private final String topic;
     private final Context context;
     private final LaneRouter lanes;
@@ -63,6 +66,7 @@ final class GroupTopic {
     private final Deque<PendingReceive> pendingReceives = new ArrayDeque<>();
     private volatile Group group;
     private int members;
+    private long joinedMs;
     private boolean isFiltered;
     private List<String> otherFilters = List.of();
     private Predicate<MessageRow> wantedElsewhere = row -> false;
@@ -146,6 +150,7 @@ final class GroupTopic {
     }
 
     synchronized void joined(String filter) {
+        joinedMs = members == 0 ? context.time().nowMs() : joinedMs;
         members++;
         isFiltered |= !FilterText.matchesAll(filter);
     }
@@ -186,6 +191,15 @@ final class GroupTopic {
 
     synchronized long receives() {
         return receives;
+    }
+
+    /** Returns whether this process has claimed its partitions, and has loaded what they held when the receive began. */
+    synchronized boolean hasLoaded(long receive) {
+        long nowMs = context.time().nowMs();
+        JdbcTopic known = context.topics().cached(topic);
+        boolean hasClaimed = nowMs - joinedMs >= CLAIMING_MS_MAX
+                || (known != null && owned.size() >= known.parts().size());
+        return hasClaimed && owned.values().stream().noneMatch(each -> each.isBehind(receive) || each.isLoading(nowMs));
     }
 
     /** Returns how many rows to read at once from a partition with a backlog. Together, those partitions fill a batch. */
