@@ -23,7 +23,7 @@ public interface ShardRequest<R> {
     }
 
     /**
-     * Returns whether the request changes topics, groups or settings. If so, a result from a remote leader is delayed
+     * Returns whether the request changes topics, groups or settings, or is a read barrier. If so, a result from a remote leader is delayed
      * until {@link ShardHandle#catalog} shows the change on the calling node, but for at most two seconds.
      */
     default boolean changesCatalog() {

@@ -11,9 +11,10 @@ import org.agrona.concurrent.NanoClock;
  *   <li>A follower that the last quorum did not include gets at most one request in each interval. If a member of that
  *       quorum stalls, a commit therefore waits for up to one interval, and this follower then takes its place.
  *   <li>The commit index in requests advances once in each interval, so that the follower applies entries together.
+ *       If no request follows within an interval, a heartbeat announces it, because clients wait for the follower's view.
  * </ul>
  *
- * <p>Any thread may call {@link #onConfirmation} and {@link #isDeferred}; the other methods belong to the appender's
+ * <p>Any thread may call {@link #onConfirmation}, {@link #isDeferred} and {@link #needsHeartbeat}; the other methods belong to the appender's
  * thread.
  */
 final class AppendPacing {
@@ -23,6 +24,7 @@ final class AppendPacing {
 
     private volatile boolean isOutsideQuorum;
     private volatile long intervalEndNanos;
+    private volatile long applicableIndex = -1;
 
     private long announcedCommitIndex = -1;
     private long nextAnnouncementNanos;
@@ -40,6 +42,20 @@ final class AppendPacing {
     /** Returns whether new entries wait for the end of the interval. */
     boolean isDeferred() {
         return isOutsideQuorum && intervalEndNanos - clock.nanoTime() > 0;
+    }
+
+    /**
+     * Returns whether the interval has ended, and the follower does not know that it may apply the entries up to an index.
+     *
+     * @param index the last entry that is committed, and that the follower has confirmed
+     */
+    boolean needsHeartbeat(long index) {
+        return index > applicableIndex && intervalEndNanos - clock.nanoTime() <= 0;
+    }
+
+    /** Records that a request lets the follower apply the entries up to this index. */
+    void onAnnounced(long index) {
+        applicableIndex = index;
     }
 
     /** Returns the rest of the interval, rounded up; 0 if it has ended. */

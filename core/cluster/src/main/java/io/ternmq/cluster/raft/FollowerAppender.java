@@ -73,6 +73,19 @@ final class FollowerAppender extends GrpcLogAppender {
     }
 
     @Override
+    public long getHeartbeatWaitTimeMs() {
+        boolean isDue = getRaftLog().isOpened()
+                && pacing.needsHeartbeat(applicableIndex(getRaftLog().getLastCommittedIndex()))
+                && getFollower().getMatchIndex() == getRaftLog().getNextIndex() - 1; // or else a later request announces it
+        return isDue ? 0 : super.getHeartbeatWaitTimeMs();
+    }
+
+    /** A follower applies only entries that were on its disk when it learned of their commit. */
+    private long applicableIndex(long commitIndex) {
+        return Math.min(commitIndex, getFollower().getMatchIndex());
+    }
+
+    @Override
     public AwaitForSignal getEventAwaitForSignal() {
         return work;
     }
@@ -87,11 +100,16 @@ final class FollowerAppender extends GrpcLogAppender {
         long logEnd = getRaftLog().getNextIndex();
         AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
         hadNothingToSend = request == null;
-        if (request == null || request.getEntriesCount() == 0) {
+        if (request == null) {
+            return null;
+        }
+        if (request.getEntriesCount() == 0) {
+            pacing.onAnnounced(applicableIndex(request.getLeaderCommit()));
             return request;
         }
         long lastIndex = request.getEntries(request.getEntriesCount() - 1).getIndex();
         long commitIndex = pacing.onRequest(request.getLeaderCommit(), lastIndex >= logEnd - 1);
+        pacing.onAnnounced(applicableIndex(commitIndex));
         return commitIndex == request.getLeaderCommit()
                 ? request
                 : request.toBuilder().setLeaderCommit(commitIndex).build();

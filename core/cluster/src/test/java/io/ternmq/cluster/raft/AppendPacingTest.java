@@ -53,6 +53,20 @@ class AppendPacingTest {
     }
 
     @Test
+    void aHeartbeatAnnouncesTheLastCommitAfterAnIntervalWithoutRequests() {
+        pacing.onAnnounced(pacing.onRequest(3, true));
+        nanos.addAndGet(INTERVAL_NANOS - 1);
+        assertThat(pacing.needsHeartbeat(4)).isFalse();
+
+        nanos.incrementAndGet();
+        assertThat(pacing.needsHeartbeat(3)).isFalse();
+        assertThat(pacing.needsHeartbeat(4)).isTrue();
+
+        pacing.onAnnounced(4);
+        assertThat(pacing.needsHeartbeat(4)).isFalse();
+    }
+
+    @Test
     void theFirstConfirmationsOfTheNewestEntryFormTheQuorum() {
         var order = new ConfirmationOrder();
 

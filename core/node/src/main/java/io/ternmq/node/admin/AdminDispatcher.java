@@ -5,6 +5,9 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AdminOperation;
 import io.ternmq.admin.AuditAdmin;
 import io.ternmq.admin.BackupAdmin;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.MemberAdmin;
+import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.broker.request.Client;
 import io.ternmq.node.Caller;
 import io.ternmq.node.DetachedCaller;
@@ -46,6 +49,12 @@ final class AdminDispatcher implements AutoCloseable {
     /** How often a change is sent with a new token after other changes have overtaken it. */
     private static final int FENCED_TRIES_MAX = 100;
 
+    private static final long BARRIER_MS_MAX = 1_000;
+
+    /** Their results depend on Kafka's group members, which every shard reads from its view of the metadata shard. */
+    private static final Set<Class<?>> AREAS_WITH_MEMBERS =
+            Set.of(GroupAdmin.class, MemberAdmin.class, OffsetAdmin.class);
+
     private static final Logger LOG = LoggerFactory.getLogger(AdminDispatcher.class);
 
     private final Node node;
@@ -82,6 +91,7 @@ final class AdminDispatcher implements AutoCloseable {
         this.services = services;
         this.history = history;
         this.problems = problems;
+        node.register(AwaitReplica.class);
         node.serve(servers, AdminRequest.class, AuditRequest.class, MetadataRequest.class, IssueFencingToken.class);
     }
 
@@ -114,6 +124,9 @@ final class AdminDispatcher implements AutoCloseable {
         @Nullable
         Object invoke(Principal principal, String payer, HostAddress from, AdminCall call, long fencingToken) {
             authorize(principal, call.operation());
+            if (AREAS_WITH_MEMBERS.contains(call.operation().area().getReturnType())) {
+                awaitMetadata();
+            }
             return ChangeOrder.covers(call)
                     ? order.run(call, fencingToken, () -> execute(principal, payer, from, call))
                     : execute(principal, payer, from, call);
@@ -139,6 +152,27 @@ final class AdminDispatcher implements AutoCloseable {
                             callback.onUnknown(String.valueOf(failure.getMessage()));
                         }
                     }));
+        }
+    }
+
+    /**
+     * Waits until this node's view of the metadata shard is current. If that shard's leader does not respond, the call
+     * proceeds with the view that there is, so that one shard's outage does not stop the administration of the others.
+     */
+    private void awaitMetadata() {
+        ShardHandle metadata = node.router().metadata();
+        if (metadata.state() != ShardHandle.State.REMOTE) {
+            return;
+        }
+        CompletableFuture<Boolean> call = node.callAsync(metadata, node.internalCaller(), new AwaitReplica());
+        try {
+            call.get(BARRIER_MS_MAX, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException failure) {
+            LOG.debug("Cannot catch up with the metadata shard: {}", failure.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            call.cancel(false);
         }
     }
 

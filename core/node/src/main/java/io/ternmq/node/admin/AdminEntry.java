@@ -22,6 +22,21 @@ public interface AdminEntry {
         return submit(caller, request);
     }
 
+    /** The parts of one request, whose changes of topics and groups wait for all shards only once, at the end. */
+    interface Series {
+        /** Like {@link AdminEntry#submit(AdminCaller, Function)}. */
+        <T> CompletableFuture<T> submit(AdminCaller caller, Function<ServerAdmin, T> request);
+
+        /** Completes once every shard has the changes. Fails like {@link #submit} if one lacks a deletion. */
+        default CompletableFuture<Boolean> finish() {
+            return CompletableFuture.completedFuture(true);
+        }
+    }
+
+    default Series newSeries() {
+        return this::submit;
+    }
+
     /** Returns whether any shard accepts requests. Does not block. */
     boolean isReady();
 }

@@ -13,6 +13,7 @@ import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRouter;
 import io.ternmq.node.admin.local.NodeProblems;
 import io.ternmq.node.admin.merge.AllShards;
+import io.ternmq.node.admin.merge.DeferredChanges;
 import io.ternmq.node.admin.merge.MetadataPush;
 import io.ternmq.node.admin.merge.ShardCalls;
 import io.ternmq.protocol.access.Principal;
@@ -52,7 +53,8 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
             AdminCaller caller,
             int portsApart,
             boolean hasMqtt,
-            @Nullable RecordDecoder decoder) {
+            @Nullable RecordDecoder decoder,
+            @Nullable DeferredChanges deferred) {
         this.router = node.router();
         this.dispatcher = dispatcher;
         this.caller = caller;
@@ -64,10 +66,10 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
         this.push = new MetadataCoordinator(router, dispatcher);
         List<ShardHandle> shards = router.shards();
         this.isSharded = shards.size() > 1;
-        this.calls = new ShardCalls(shards, (shard, call) -> dispatcher.start(shard, caller, call), push);
+        this.calls = new ShardCalls(shards, (shard, call) -> dispatcher.start(shard, caller, call), push, deferred);
         this.merged = new AllShards(calls, problems, node::timeMs, portsApart);
         var owner = new AdminCaller(Principal.OWNER, caller.address(), caller.name(), caller.payer());
-        this.ownerCalls = new ShardCalls(shards, (shard, call) -> dispatcher.start(shard, owner, call), push);
+        this.ownerCalls = new ShardCalls(shards, (shard, call) -> dispatcher.start(shard, owner, call), push, deferred);
         this.mergedAsOwner = new AllShards(ownerCalls, problems, node::timeMs, portsApart);
     }
 

@@ -19,11 +19,11 @@ record MetadataCoordinator(ShardRouter router, AdminDispatcher dispatcher) imple
     private static final Logger LOG = LoggerFactory.getLogger(MetadataCoordinator.class);
 
     @Override
-    public void definitions(String name, List<ShardHandle> shards) {
+    public void definitions(List<String> names, List<ShardHandle> shards) {
         try {
-            apply(read(List.of(name)), shards);
+            apply(read(names), shards);
         } catch (AdminException failure) {
-            LOG.debug("Cannot push '{}'; the shards will replicate it: {}", name, failure.detail());
+            LOG.debug("Cannot push {}; the shards will replicate them: {}", names, failure.detail());
         }
     }
 

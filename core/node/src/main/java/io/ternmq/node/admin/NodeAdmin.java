@@ -9,6 +9,7 @@ import io.ternmq.node.admin.history.History;
 import io.ternmq.node.admin.local.AdminServices;
 import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.node.admin.local.NodeProblems;
+import io.ternmq.node.admin.merge.DeferredChanges;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +95,32 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
 
     @Override
     public ServerAdmin as(AdminCaller caller) {
-        return new CallerAdmin(node, dispatcher, problems, caller, settings.portsApart(), hasMqtt, decoder);
+        return as(caller, null);
+    }
+
+    private ServerAdmin as(AdminCaller caller, @Nullable DeferredChanges deferred) {
+        return new CallerAdmin(node, dispatcher, problems, caller, settings.portsApart(), hasMqtt, decoder, deferred);
+    }
+
+    @Override
+    public Series newSeries() {
+        var deferred = new DeferredChanges();
+        return new Series() {
+            @Override
+            public <T> CompletableFuture<T> submit(AdminCaller caller, Function<ServerAdmin, T> request) {
+                return threads.submit(() -> request.apply(as(caller, deferred)));
+            }
+
+            @Override
+            public CompletableFuture<Boolean> finish() {
+                return deferred.isEmpty()
+                        ? CompletableFuture.completedFuture(true)
+                        : threads.submit(() -> {
+                            deferred.push(new MetadataCoordinator(node.router(), dispatcher), node.router().shards());
+                            return true;
+                        });
+            }
+        };
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.ternmq.node.ShardRouter;
 import io.ternmq.protocol.attribute.SendRules;
 import io.ternmq.protocol.message.KeyHash;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.partition.EpochHistory;
 import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.shard.catalog.Catalog;
@@ -98,12 +99,16 @@ public final class PartitionDirectory {
         var unused = TopicTotals.grown(topic.map(), total, new long[router.count()]);
     }
 
-    /** Returns the partition's current epoch. */
+    /**
+     * Returns the partition's current epoch. While this node's view of its shard lacks the partition, the result is
+     * {@link EpochHistory#NO_EPOCH}, because the leader would reject a guess.
+     */
     public int epoch(TopicPartitions topic, int partition) {
-        return router.shard(topic.shard(partition))
-                .catalog()
-                .epochs(topic.name(), topic.queue(partition))
-                .current();
+        if (!isStored(topic, partition)) {
+            return EpochHistory.NO_EPOCH;
+        }
+        Catalog catalog = router.shard(topic.shard(partition)).catalog();
+        return catalog.epochs(topic.name(), topic.queue(partition)).current();
     }
 
     public int shardCount() {

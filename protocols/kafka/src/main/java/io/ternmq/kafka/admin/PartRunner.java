@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the parts of a request on the admin threads, with the client's rights. They run one after the other, so that a
@@ -47,23 +48,41 @@ public final class PartRunner {
             BiFunction<P, AdminRejection, R> rejected,
             Consumer<List<R>> completion) {
         checkCount(parts);
-        List<R> results = new ArrayList<>();
+        AdminEntry.Series series = entry.newSeries();
+        List<Result<R>> results = new ArrayList<>();
         new Runnable() {
             @Override
             public void run() {
                 if (results.size() == parts.size()) {
-                    completion.accept(results);
+                    var unused = series.finish()
+                            .whenComplete((done, failure) -> client.callerLoop().execute(() -> client.guard(() -> complete(failure))));
                 } else if (client.isOpen()) {
                     P part = parts.get(results.size());
-                    var unused = submit(client, part, work, ifInvalid, rejected)
+                    var unused = submit(series, client, part, work, ifInvalid, rejected)
                             .thenAccept(result -> client.callerLoop().execute(() -> {
                                 results.add(result);
                                 client.guard(this);
                             }));
                 }
             }
+
+            /** @param failure of the wait for the other shards, which applies to every part that has succeeded */
+            private void complete(@Nullable Throwable failure) {
+                List<R> values = new ArrayList<>();
+                for (Result<R> result : results) {
+                    values.add(
+                            failure == null || result.isRejected
+                                    ? result.value
+                                    : rejected.apply(
+                                            parts.get(values.size()),
+                                            AdminRejection.of((AdminException) failure, ifInvalid)));
+                }
+                completion.accept(values);
+            }
         }.run();
     }
+
+    private record Result<R>(R value, boolean isRejected) {}
 
     public static void checkCount(List<?> parts) {
         if (parts.size() > PARTS_MAX) {
@@ -71,7 +90,8 @@ public final class PartRunner {
         }
     }
 
-    private <P, R> CompletableFuture<R> submit(
+    private static <P, R> CompletableFuture<Result<R>> submit(
+            AdminEntry.Series series,
             KafkaConnection client,
             P part,
             Work<P, R> work,
@@ -80,13 +100,13 @@ public final class PartRunner {
         Principal principal = client.principal();
         var caller = new AdminCaller(
                 principal, client.address(), principal.name().isEmpty() ? "anonymous" : principal.name());
-        return entry.submit(caller, admin -> {
+        return series.submit(caller, admin -> {
                     try {
-                        return work.run(admin, caller, part);
+                        return new Result<>(work.run(admin, caller, part), false);
                     } catch (AdminRejection rejection) {
-                        return rejected.apply(part, rejection);
+                        return new Result<>(rejected.apply(part, rejection), true);
                     }
                 })
-                .exceptionally(failure -> rejected.apply(part, AdminRejection.of((AdminException) failure, ifInvalid)));
+                .exceptionally(failure -> new Result<>(rejected.apply(part, AdminRejection.of((AdminException) failure, ifInvalid)), true));
     }
 }

@@ -47,7 +47,7 @@ record AllNodes(ShardCalls calls, int portsApart) implements ClusterAdmin {
     @Override
     public boolean finalizeUpgrade(int level) {
         boolean isRaised = calls.metadata().cluster().finalizeUpgrade(level);
-        calls.push().definitions("", shardsBelow(level)); // every snapshot carries the level
+        calls.push().definitions(List.of(), shardsBelow(level)); // every snapshot carries the level
         List<ShardHandle> lagging = shardsBelow(level);
         if (!lagging.isEmpty()) {
             throw new AdminException(

@@ -7,7 +7,6 @@ import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
-import io.ternmq.node.ShardHandle;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.naming.Names;
 import java.util.ArrayList;
@@ -112,14 +111,10 @@ final class AllTopics implements TopicAdmin {
     }
 
     private TopicView resized(TopicView topic) {
-        String name = topic.name();
-        // The settings do not show a shard's lag if the most queues in a shard stay the same.
-        calls.push()
-                .definitions(
-                        name,
-                        calls.shards().stream()
-                                .filter(shard -> shard.number() > 0 && shard.state() != ShardHandle.State.LEADERLESS)
-                                .toList());
+        if (calls.deferred() == null) {
+            // The settings do not show a shard's lag if the most queues in a shard stay the same.
+            calls.push().definitions(List.of(topic.name()), ShardCalls.copying(calls.shards()));
+        }
         return changed(topic);
     }
 

@@ -15,6 +15,6 @@ public interface MetadataPush {
      */
     void deletions();
 
-    /** Offers the shards the current topic and group of this name. The caller checks which of them have applied it. */
-    void definitions(String name, List<ShardHandle> shards);
+    /** Offers the shards the current topics and groups of these names. The caller checks which of them have applied them. */
+    void definitions(List<String> names, List<ShardHandle> shards);
 }

@@ -57,7 +57,12 @@ record Replicated<V>(ShardCalls calls, Function<V, String> name, BinaryOperator<
     boolean remove(Function<AdminAreas, Boolean> remove, Function<AdminAreas, ?> settings) {
         boolean isKnown = calls.each(settings).stream().anyMatch(ShardCalls.Part::isSuccess);
         boolean existed = remove.apply(calls.metadata());
-        calls.push().deletions();
+        DeferredChanges deferred = calls.deferred();
+        if (deferred == null) {
+            calls.push().deletions();
+        } else {
+            deferred.addDeletion();
+        }
         return existed || isKnown;
     }
 
@@ -87,6 +92,11 @@ record Replicated<V>(ShardCalls calls, Function<V, String> name, BinaryOperator<
      * @return whether all reachable shards match the metadata shard
      */
     <S> boolean awaitReplication(String changedName, Function<AdminAreas, S> settings) {
+        DeferredChanges deferred = calls.deferred();
+        if (deferred != null) {
+            deferred.add(changedName);
+            return false;
+        }
         for (int round = 1; ; round++) {
             List<ShardCalls.Part<S>> parts = calls.each(settings);
             S expected = parts.get(0).result();
@@ -101,7 +111,7 @@ record Replicated<V>(ShardCalls calls, Function<V, String> name, BinaryOperator<
             if (round == 1) {
                 calls.push()
                         .definitions(
-                                changedName,
+ List.of(changedName),
                                 lagging.stream()
                                         .filter(part -> !part.isUnreachable())
                                         .map(ShardCalls.Part::shard)

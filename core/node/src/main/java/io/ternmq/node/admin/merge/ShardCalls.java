@@ -28,6 +28,7 @@ public final class ShardCalls {
     private final List<ShardHandle> shards;
     private final Starter starter;
     private final MetadataPush push;
+    private final @Nullable DeferredChanges deferred;
     private final Set<ShardHandle> missing = new TreeSet<>(Comparator.comparingInt(ShardHandle::number));
 
     /** Starts a call at a shard. */
@@ -62,7 +63,9 @@ public final class ShardCalls {
         }
     }
 
-    public ShardCalls(List<ShardHandle> shards, Starter starter, MetadataPush push) {
+    /** @param deferred null if each change of a topic or group waits for all shards */
+    public ShardCalls(List<ShardHandle> shards, Starter starter, MetadataPush push, @Nullable DeferredChanges deferred) {
+        this.deferred = deferred;
         this.push = push;
         this.shards = shards;
         this.starter = starter;
@@ -82,6 +85,18 @@ public final class ShardCalls {
 
     MetadataPush push() {
         return push;
+    }
+
+    @Nullable
+    DeferredChanges deferred() {
+        return deferred;
+    }
+
+    /** Returns the shards that can copy a change of the metadata shard now. */
+    static List<ShardHandle> copying(List<ShardHandle> all) {
+        return all.stream()
+                .filter(shard -> shard.number() > 0 && shard.state() != ShardHandle.State.LEADERLESS)
+                .toList();
     }
 
     public AdminAreas metadata() {
