@@ -17,6 +17,7 @@ public interface DefinitionAdmin {
     /**
      * Creates or updates everything in the document. Validates it before changing anything. A null component of a topic
      * or group keeps its current value, and so does an attribute that is not named; an empty value removes one.
+     * A group or schedule that exists is neither paused nor resumed.
      */
     @Audited(
             value = "definitions import",
@@ -92,7 +93,7 @@ public interface DefinitionAdmin {
     /**
      * The result of an import, as counts per kind.
      *
-     * @param skipped the entries that were not imported, with reasons; documents contain no secrets
+     * @param skipped the entries and pauses that were not imported, with reasons; documents contain no secrets
      */
     record Imported(int topics, int groups, int schedules, int alertChannels, int alertRules, List<String> skipped) {}
 }

@@ -5,13 +5,14 @@ import io.ternmq.admin.DefinitionAdmin;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.admin.TopicAdmin;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ public record DefinitionRules(
         Consumer<ScheduleAdmin.Schedule> putSchedule)
         implements DefinitionAdmin {
     private static final int READ_WRITE = 6;
+    private static final String NO_ALERTS = ": alerts need a server";
 
     /** An engine's topics and groups. */
     public interface Storage {
@@ -61,13 +63,17 @@ public record DefinitionRules(
                 throw AdminException.invalid("topic: " + topic.name() + " (expected: an application topic)");
             }
         }
-        storage.put(document.topics(), document.groups());
-        document.schedules().forEach(putSchedule);
-        List<String> skipped = Stream.concat(
-                        document.alertChannels().stream().map(channel -> "alert channel " + channel.name()),
-                        document.alertRules().stream().map(rule -> "alert rule " + rule.name()))
-                .map(alert -> alert + ": alerts need a server")
-                .toList();
+        requireOneCount(document.topics());
+        List<String> skipped = new ArrayList<>();
+        storage.put(document.topics(), keepingPauses(document.groups(), skipped));
+        Map<String, ScheduleAdmin.Schedule> known = schedules.get().stream()
+                .map(ScheduleAdmin.Status::schedule)
+                .collect(Collectors.toMap(ScheduleAdmin.Schedule::name, schedule -> schedule));
+        for (ScheduleAdmin.Schedule schedule : document.schedules()) {
+            putSchedule.accept(keepingPause(schedule, known.get(schedule.name()), skipped));
+        }
+        document.alertChannels().forEach(channel -> skipped.add("alert channel " + channel.name() + NO_ALERTS));
+        document.alertRules().forEach(rule -> skipped.add("alert rule " + rule.name() + NO_ALERTS));
         return new Imported(
                 document.topics().size(),
                 document.groups().size(),
@@ -75,6 +81,76 @@ public record DefinitionRules(
                 0,
                 0,
                 skipped);
+    }
+
+    /** An export can have both counts of a topic. The total wins, so an edit of only the other one is rejected. */
+    private void requireOneCount(List<TopicDefinition> topics) {
+        Map<String, TopicDefinition> known =
+                storage.topics().stream().collect(Collectors.toMap(TopicDefinition::name, topic -> topic));
+        for (TopicDefinition topic : topics) {
+            Integer inShard = topic.partitions();
+            Integer total = topic.totalPartitions();
+            if (inShard == null || total == null || inShard.equals(total)) {
+                continue;
+            }
+            TopicDefinition current = known.get(topic.name());
+            boolean isEdited = current != null
+                    && total.equals(current.totalPartitions())
+                    && inShard > Objects.requireNonNullElse(current.partitions(), inShard);
+            if (inShard > total || isEdited) {
+                throw AdminException.invalid("topic " + topic.name() + ": partitions: " + inShard
+                        + " in each shard, but totalPartitions: " + total + " (expected: only one of the two)");
+            }
+        }
+    }
+
+    /** A pause belongs to an incident, and not to a deployment, so an import applies it only to a new group. */
+    private List<GroupDefinition> keepingPauses(List<GroupDefinition> groups, List<String> skipped) {
+        Map<String, GroupDefinition> known =
+                storage.groups().stream().collect(Collectors.toMap(GroupDefinition::name, group -> group));
+        List<GroupDefinition> kept = new ArrayList<>();
+        for (GroupDefinition group : groups) {
+            GroupDefinition current = known.get(group.name());
+            Boolean isConsuming = group.consumeEnabled();
+            if (current != null && isConsuming != null && !isConsuming.equals(current.consumeEnabled())) {
+                skipped.add(stays("group " + group.name(), isConsuming));
+            }
+            kept.add(new GroupDefinition(
+                    group.name(),
+                    current == null ? isConsuming : null,
+                    group.broadcastEnabled(),
+                    group.ordered(),
+                    group.retriesMax(),
+                    group.retryDelaysMs(),
+                    group.attributes()));
+        }
+        return kept;
+    }
+
+    private static ScheduleAdmin.Schedule keepingPause(
+            ScheduleAdmin.Schedule schedule, ScheduleAdmin.@Nullable Schedule current, List<String> skipped) {
+        Boolean isPaused = schedule.paused();
+        if (current == null || isPaused == null) {
+            return schedule;
+        }
+        if (isPaused != Boolean.TRUE.equals(current.paused())) {
+            skipped.add(stays("schedule " + schedule.name(), !isPaused));
+        }
+        return new ScheduleAdmin.Schedule(
+                schedule.name(),
+                schedule.cron(),
+                schedule.everyMs(),
+                schedule.startMs(),
+                schedule.missed(),
+                null,
+                schedule.topic(),
+                schedule.properties(),
+                schedule.body());
+    }
+
+    private static String stays(String subject, boolean isPaused) {
+        return subject + ": it " + (isPaused ? "stays paused" : "keeps running")
+                + ", because an import neither pauses nor resumes; its other settings are imported";
     }
 
     /** @param retryDelaysMs null for the classic delay levels */

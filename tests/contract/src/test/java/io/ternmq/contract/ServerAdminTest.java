@@ -577,6 +577,28 @@ class ServerAdminTest {
     }
 
     @OnEachEngine
+    void anImportNeitherEndsAPauseNorIgnoresAnEdit(Setup setup) {
+        open(setup, 1);
+        Function<Boolean, ScheduleAdmin.Schedule> schedule = isPaused -> new ScheduleAdmin.Schedule(
+                topic, null, HOUR.toMillis(), 0, MissedTicks.LATEST, isPaused, topic, Map.of(), new byte[1]);
+        admin.groups().put(group, new GroupAdmin.Change(false, null, null, null, null, null));
+        admin.schedules().put(schedule.apply(true));
+        var running = new DefinitionAdmin.GroupDefinition(group, true, null, null, 7, null, null);
+
+        DefinitionAdmin.Imported imported = admin.definitions()
+                .load(new DefinitionAdmin.Document(
+                        1, List.of(), List.of(running), List.of(schedule.apply(false)), List.of(), List.of()));
+
+        assertThat(imported.skipped()).hasSize(2).allMatch(note -> note.contains("stays paused"));
+        assertThat(admin.groups().settings(group))
+                .extracting("consumeEnabled", "retriesMax")
+                .containsExactly(false, 7);
+        assertThat(admin.schedules().delete(topic).schedule().paused()).isTrue();
+        var edited = new DefinitionAdmin.TopicDefinition(topic, 6, null, null, 1);
+        assertRejected("illegal", "totalPartitions: 1", () -> load(List.of(edited), List.of(), List.of()));
+    }
+
+    @OnEachEngine
     void aRejectedImportChangesNothingWhateverItsLastEntryIs(Setup setup) {
         open(setup, 1);
         var valid = new DefinitionAdmin.TopicDefinition(topic, 5, null, null);
