@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
         name = "reset",
         description = {
             "Resets a group's offsets in a topic, including for connected consumers.",
-            "With --json it prints an object: group, topic, queues (objects: partition, broker, queue, offset)."
+            "With --json it prints an object: group, topic, queues (objects: partition, broker, queue, previous, offset).",
+            "The previous offset is -1 if the group had none."
         },
         footer = {
             "  tern group reset billing --topic orders --to earliest",
@@ -52,6 +53,9 @@ final class GroupResetCommand extends QueueCommand {
     @Option(names = "--partition", paramLabel = "N", description = "only this partition, numbered across all shards")
     private @Nullable Integer partition;
 
+    @Option(names = "--dry-run", description = "prints the old and new offsets, and changes nothing")
+    private boolean isDryRun;
+
     GroupResetCommand(CommandContext context) {
         super(context);
     }
@@ -78,26 +82,29 @@ final class GroupResetCommand extends QueueCommand {
             String name = Lookups.topic(admin, topic).name();
             NumberedPartition only = partition == null ? null : NumberedPartition.find(admin, name, partition);
             var target = new OffsetAdmin.Target(name, only == null ? null : only.queueId(), edge, time, offset);
-            // Printed before the reset, so that a user who meant a different time can abort the command or repeat it
-            // with the right time.
-            if (time != null) {
-                context.err()
-                        .println("group " + group + " resumes in topic " + topic + " with messages stored since "
-                                + TimeArgument.describe(time.toEpochMilli(), nowMs));
-                context.err().flush();
-            }
-            print(admin, (only == null ? admin : only.shard()).offsets().forceReset(group, target, true));
+            OffsetAdmin offsets = (only == null ? admin : only.shard()).offsets();
+            OffsetAdmin.Reset reset =
+                    isDryRun ? offsets.preview(group, target) : offsets.forceReset(group, target, true);
+            print(admin, reset);
+            context.out().flush();
+            String since = time == null
+                    ? ""
+                    : " with the messages stored since " + TimeArgument.describe(time.toEpochMilli(), nowMs);
+            context.err()
+                    .println("group " + group + (isDryRun ? " would resume" : " resumes") + " in topic " + topic + since
+                            + ": " + reset.again() + " messages again, " + reset.skipped() + " skipped");
             return ExitStatus.OK;
         });
     }
 
     private void print(ServerAdmin admin, OffsetAdmin.Reset reset) {
-        var queues = new Listing("partition", "broker", "queue", "offset");
+        var queues = new Listing("partition", "broker", "queue", "previous", "offset");
         Lookups.inOutputOrder(common.json(), reset.partitions())
                 .forEach(queue -> queues.row(
                         NumberedPartition.numberOf(queue),
                         Lookups.broker(admin, queue.broker()),
                         queue.partition(),
+                        Objects.requireNonNullElse(queue.from(), -1L),
                         queue.to()));
         queues.mergeIfEqual("partition", "queue");
         if (common.json()) {

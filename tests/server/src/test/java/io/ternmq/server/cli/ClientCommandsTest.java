@@ -288,8 +288,15 @@ class ClientCommandsTest {
                 .mapToLong(queue -> queue.number("lag", 0))
                 .sum();
         assertThat(lag).isEqualTo(8);
+        tern.succeed("group reset g-ledger --topic ledger --to latest --dry-run");
+        assertThat(tern.err()).contains("would resume", "0 messages again, 8 skipped");
+        tern.fail("group reset g-unknown --topic ledger --to 2020-01-01T00:00:00Z");
+        assertThat(tern.err()).doesNotContain("resumes");
         tern.succeed("group reset g-ledger --topic ledger --to latest");
-        assertThat(tern.out()).contains("BROKER", "PARTITION", "OFFSET").doesNotContain("QUEUE");
+        assertThat(tern.err()).contains("resumes", "8 skipped");
+        assertThat(tern.out())
+                .contains("BROKER", "PARTITION", "PREVIOUS", "OFFSET")
+                .doesNotContain("QUEUE");
         tern.fail("sub ledger --group g-ledger --count 1 --wait 1");
         tern.fail("group describe g-unknown");
         assertThat(tern.err()).contains("group 'g-unknown' does not exist");
