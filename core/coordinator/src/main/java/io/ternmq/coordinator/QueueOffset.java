@@ -3,10 +3,13 @@ package io.ternmq.coordinator;
 import io.ternmq.protocol.member.OffsetMetadata;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.state.ShardState;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link GroupOffset} as the partition's shard knows it. */
 public record QueueOffset(String topic, int queueId, long offset, int leaderEpoch, String metadata) {
+    private static final long EARLIEST = -2;
+
     public static QueueOffset of(GroupOffset offset, int queueId) {
         return new QueueOffset(offset.topic(), queueId, offset.offset(), offset.leaderEpoch(), offset.metadata());
     }
@@ -14,6 +17,11 @@ public record QueueOffset(String topic, int queueId, long offset, int leaderEpoc
     /** Drops an epoch that the partition has not reached, such as another cluster's. A Java client would wait for it. */
     QueueOffset withEpochUpTo(int currentEpoch) {
         return leaderEpoch <= currentEpoch ? this : new QueueOffset(topic, queueId, offset, -1, metadata);
+    }
+
+    /** Resolves -2, which Kafka's tools commit to mean the partition's start. */
+    QueueOffset resolved(LongSupplier firstOffset) {
+        return offset == EARLIEST ? new QueueOffset(topic, queueId, firstOffset.getAsLong(), -1, metadata) : this;
     }
 
     GroupOffset inPartition(int partition) {

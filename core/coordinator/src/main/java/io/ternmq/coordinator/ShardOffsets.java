@@ -75,8 +75,14 @@ sealed interface ShardOffsets {
             List<CommittedOffset> committed = new ArrayList<>();
             Map<String, Set<Integer>> deleted = new TreeMap<>();
             for (int i = 0; i < offsets.size(); i++) {
-                QueueOffset offset = offsets.get(i);
-                if (errors.get(i) != GroupError.NONE || isStored(decision, offset)) {
+                if (errors.get(i) != GroupError.NONE) {
+                    continue;
+                }
+                QueueOffset sent = offsets.get(i);
+                QueueOffset offset = sent.resolved(() -> decision.minOffset(
+                        Objects.requireNonNull(decision.state().topics().get(sent.topic()))
+                                .queueNo(sent.queueId())));
+                if (isStored(decision, offset)) {
                     continue;
                 }
                 rows.reserve(2 * (group.length() + offset.topic().length())); // the offset, and the end of its leases

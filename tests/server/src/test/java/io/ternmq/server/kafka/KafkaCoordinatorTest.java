@@ -139,6 +139,24 @@ class KafkaCoordinatorTest {
     }
 
     @Test
+    void aCommitOfMinusTwoMovesAGroupToThePartitionsStart() throws IOException {
+        start();
+        administer(admin -> admin.topics().put("orders", TopicAdmin.Change.NONE));
+        var topic = new OffsetCommitApi.TopicCommit(
+                "orders", List.of(new OffsetCommitApi.PartitionCommit(0, -2, -1, -1, "")));
+
+        client.call(OffsetCommitApi.API, 2, new OffsetCommitApi.Request("replay", -1, "", null, -1, List.of(topic)));
+
+        var wanted = List.of(new OffsetFetchApi.WantedTopic("orders", List.of(0, 1)));
+        assertThat(client.call(OffsetFetchApi.API, 1, new OffsetFetchApi.Request("replay", wanted, List.of(), false))
+                        .topics()
+                        .get(0)
+                        .partitions())
+                .extracting(OffsetFetchApi.PartitionOffset::committedOffset)
+                .containsExactly(0L, -1L);
+    }
+
+    @Test
     void aGroupOfWorkersChangesItsProtocolOnlyWhileItIsEmpty() throws IOException {
         start();
         JoinGroupApi.Response classic = join("billing", MINUTES_MS);
