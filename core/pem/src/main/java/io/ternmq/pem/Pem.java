@@ -34,6 +34,11 @@ public final class Pem {
 
     /** @param usages leaves out the certificates that the file marks as not trusted for one of these */
     static List<X509Certificate> certificates(PemFile file, Set<Usage> usages) throws CertificateException {
+        if (file.isPkcs12()) {
+            throw new CertificateException(
+                    file.path() + " is a PKCS#12 trust store (expected: PEM or DER). Convert it with '"
+                            + file.exportCommand() + "'");
+        }
         CertificateFactory factory = CertificateFactory.getInstance("X.509");
         List<X509Certificate> found = new ArrayList<>();
         try {

@@ -2,6 +2,7 @@ package io.ternmq.pem;
 
 import io.ternmq.admin.text.TextFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -15,6 +16,8 @@ import java.util.stream.Collectors;
 /** A file and its PEM blocks. It may be in UTF-16, indented, or contain other text between the blocks. */
 final class PemFile {
     private static final String BEGIN = "-----BEGIN";
+    private static final int JKS_MAGIC = 0xFEEDFEED;
+    private static final int JCEKS_MAGIC = 0xCECECECE;
     private static final Pattern BLOCK = Pattern.compile(BEGIN + "([^-]*)-*(.*?)-----END [^-]+-----", Pattern.DOTALL);
 
     private final Path path;
@@ -41,6 +44,7 @@ final class PemFile {
     PemFile(Path path) throws IOException, GeneralSecurityException {
         this.path = path;
         this.bytes = read(path);
+        rejectJavaKeyStore();
         String text = TextFile.decodeAscii(bytes)
                 .lines()
                 .map(String::strip)
@@ -58,6 +62,21 @@ final class PemFile {
             blocks.add(new Block(block.group(1).strip(), block.group(2)));
             begin = next;
         }
+    }
+
+    private void rejectJavaKeyStore() throws GeneralSecurityException {
+        int magic = bytes.length < Integer.BYTES ? 0 : ByteBuffer.wrap(bytes).getInt();
+        if (magic == JKS_MAGIC || magic == JCEKS_MAGIC) {
+            throw new GeneralSecurityException(path + " is a " + (magic == JKS_MAGIC ? "JKS" : "JCEKS")
+                    + " key store (expected: PEM or PKCS#12). Convert a key with 'keytool -importkeystore -srckeystore "
+                    + path + " -destkeystore key.p12 -deststoretype PKCS12', and trusted certificates with '"
+                    + exportCommand() + "'");
+        }
+    }
+
+    /** Returns the command that writes the certificates of a Java key store as PEM. */
+    String exportCommand() {
+        return "keytool -list -rfc -keystore " + path + " > authorities.pem";
     }
 
     static byte[] read(Path file) throws IOException {

@@ -9,6 +9,8 @@ import io.ternmq.pem.PemIdentity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +42,23 @@ class PemFuzzTest {
             assertThatThrownBy(() -> Pem.certificates(file))
                     .as("%d characters", length)
                     .hasMessage(file + " is truncated: the block on line " + line + " has no END line");
+        }
+    }
+
+    @Test
+    void aJavaTrustStoreIsRejectedWithTheCommandThatConvertsIt() throws Exception {
+        Files.writeString(file, certificate);
+        var trusted = Pem.certificates(file).get(0);
+        for (String type : List.of("JKS", "JCEKS", "PKCS12")) {
+            KeyStore store = KeyStore.getInstance(type);
+            store.load(null, null);
+            store.setCertificateEntry("authority", trusted);
+            try (var out = Files.newOutputStream(file)) {
+                store.store(out, "password".toCharArray());
+            }
+
+            assertThatThrownBy(() -> Pem.trustStore(file))
+                    .hasMessageContainingAll(type.replace("12", "#12"), "keytool -list -rfc -keystore " + file);
         }
     }
 
