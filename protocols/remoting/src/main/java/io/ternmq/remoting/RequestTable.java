@@ -84,7 +84,7 @@ final class RequestTable {
         add(Principal::requireRead, messages::peek, RequestCode.PEEK_MESSAGE);
         add(messages::resumeCheck, RequestCode.RESUME_CHECK_HALF_MESSAGE);
         add(Principal::requireRead, messages::timers, RequestCode.TERN_LIST_TIMERS);
-        add(Principal::requireRead, messages::timerCounts, RequestCode.GET_TIMER_METRICS);
+        add(messages::timerCounts, RequestCode.GET_TIMER_METRICS);
         ConsumerRequests consumers = new ConsumerRequests(context, admin, messages);
         add(Principal::requireRead, consumers::describe, RequestCode.GET_CONSUMER_RUNNING_INFO);
         add(consumers::consume, RequestCode.CONSUME_MESSAGE_DIRECTLY);
