@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ternmq.checker.fault.Fault;
 import io.ternmq.checker.rule.Goal;
-import io.ternmq.checker.testbed.Jvm;
 import io.ternmq.checker.workload.Workload;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,20 +12,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The two runs that every change must pass. A failed run is never repeated. */
+/** The run that every change must pass. A failed run is never repeated. */
 class GuaranteesTest {
     private static final Path RUNS = Path.of("target", "runs");
-
-    private static Scenario shards() {
-        return Scenario.once(
-                        Deployment.SHARDS,
-                        List.of(Workload.KAFKA, Workload.KAFKA_TRANSACTIONS),
-                        Fault.COORDINATOR_CRASH,
-                        Fault.PARTICIPANT_CRASH)
-                .on(Jvm.SHIPPED)
-                .withLoad(50)
-                .reaching(Goal.COORDINATOR_CRASH, Goal.PARTICIPANT_CRASH, Goal.RECOVERED_OFFSET);
-    }
 
     private static Scenario upgrade() {
         return Scenario.once(Deployment.CLUSTER, List.of(Workload.KAFKA, Workload.DELAYS), Fault.UPGRADE)
@@ -36,7 +24,7 @@ class GuaranteesTest {
     @Test
     void theScenariosCoverEveryTargetWorkloadFaultAndGoal() {
         List<Scenario> all = Stream.of(
-                        List.of(shards(), upgrade()),
+                        List.of(upgrade()),
                         ClusterSoakTest.scenarios(),
                         ShardsSoakTest.scenarios(),
                         SitesSoakTest.scenarios(),
@@ -56,12 +44,6 @@ class GuaranteesTest {
                 .allMatch(scenario -> new Options(List.of(scenario.toString().split(" ", -1)))
                         .scenario(scenario.target(), scenario.seed())
                         .equals(scenario));
-    }
-
-    @Tag("slow")
-    @Test
-    void transactionsOnThreeShardsSurviveCrashesBetweenDecisionAndMarkers() throws Exception {
-        check(shards());
     }
 
     @Tag("slow")

@@ -2,12 +2,14 @@ package io.ternmq.checker;
 
 import static io.ternmq.checker.Scenario.once;
 import static io.ternmq.checker.fault.Fault.CLOCK_JUMP;
+import static io.ternmq.checker.fault.Fault.COORDINATOR_CRASH;
 import static io.ternmq.checker.fault.Fault.FULL_DISK;
 import static io.ternmq.checker.fault.Fault.FULL_PARTITION;
 import static io.ternmq.checker.fault.Fault.INTERRUPTED_REPAIR;
 import static io.ternmq.checker.fault.Fault.KILL;
 import static io.ternmq.checker.fault.Fault.ONE_WAY_PARTITION;
 import static io.ternmq.checker.fault.Fault.PARTIAL_PARTITION;
+import static io.ternmq.checker.fault.Fault.PARTICIPANT_CRASH;
 import static io.ternmq.checker.fault.Fault.POWER_LOSS;
 import static io.ternmq.checker.fault.Fault.REPLACEMENT;
 import static io.ternmq.checker.fault.Fault.RESIZE;
@@ -15,6 +17,7 @@ import static io.ternmq.checker.fault.Fault.SPLIT_LEADERS;
 import static io.ternmq.checker.fault.Fault.STALLED_DISK;
 
 import io.ternmq.checker.rule.Goal;
+import io.ternmq.checker.testbed.Jvm;
 import io.ternmq.checker.workload.Workload;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -66,7 +69,15 @@ class ShardsSoakTest {
                                 SPLIT_LEADERS)
                         .reaching(Goal.SURPLUS_SEGMENT, Goal.REVOKED_SEND, Goal.LANE_DELIVERY),
                 once(Deployment.UNEQUAL_DISKS, List.of(Workload.ARCHIVE, Workload.PURGES), KILL, FULL_DISK)
-                        .reaching(Goal.FREED_MIDDLE_SEGMENT));
+                        .reaching(Goal.FREED_MIDDLE_SEGMENT),
+                once(
+                                Deployment.SHARDS,
+                                List.of(Workload.KAFKA, Workload.KAFKA_TRANSACTIONS),
+                                COORDINATOR_CRASH,
+                                PARTICIPANT_CRASH)
+                        .on(Jvm.SHIPPED)
+                        .withLoad(50)
+                        .reaching(Goal.COORDINATOR_CRASH, Goal.PARTICIPANT_CRASH, Goal.RECOVERED_OFFSET));
     }
 
     @ParameterizedTest
