@@ -59,6 +59,7 @@ public final class RegressionBench {
         SYNC_64,
         ASYNC,
         LEASE,
+        READ,
         DELAYED,
         MQTT,
         HTTP;
@@ -177,6 +178,7 @@ public final class RegressionBench {
             case SYNC_64 -> clients.send(64, durationMs);
             case ASYNC -> clients.sendAsync(durationMs);
             case LEASE -> clients.lease(durationMs);
+            case READ -> clients.read(durationMs);
             case DELAYED -> clients.sendDelayed(durationMs);
             case MQTT ->
                 (long) new MqttLoad(build.port + MQTT_PORT_OFFSET, build.processes)

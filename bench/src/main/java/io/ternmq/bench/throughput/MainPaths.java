@@ -2,6 +2,7 @@ package io.ternmq.bench.throughput;
 
 import io.ternmq.Message;
 import io.ternmq.Producer;
+import io.ternmq.Reader;
 import io.ternmq.StartAt;
 import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
@@ -95,6 +96,10 @@ public final class MainPaths implements AutoCloseable {
         return BACKLOG * repeat(1, durationMs, this::leaseBacklog);
     }
 
+    public long read(long durationMs) throws InterruptedException, ExecutionException {
+        return BACKLOG * repeat(1, durationMs, this::readBacklog);
+    }
+
     public long post(long durationMs) throws InterruptedException, ExecutionException {
         return repeat(HTTP_THREADS, durationMs, this::postOne);
     }
@@ -126,6 +131,18 @@ public final class MainPaths implements AutoCloseable {
             if (!left.await(ThroughputClient.TIMEOUT_S, TimeUnit.SECONDS)) {
                 throw new IllegalStateException(
                         subscription.group() + ": " + left.getCount() + " messages are missing");
+            }
+        }
+    }
+
+    private void readBacklog() {
+        try (Reader reader = mq.reader(MESSAGES).startAt(StartAt.EARLIEST).open()) {
+            for (int left = BACKLOG; left > 0; ) {
+                int count = reader.read(CHUNK, Duration.ofSeconds(ThroughputClient.TIMEOUT_S)).size();
+                if (count == 0) {
+                    throw new IllegalStateException(MESSAGES + ": " + left + " messages are missing");
+                }
+                left -= count;
             }
         }
     }
