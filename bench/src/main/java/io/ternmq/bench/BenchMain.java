@@ -10,6 +10,7 @@ import io.ternmq.bench.compare.FootprintBench;
 import io.ternmq.bench.compare.GrowthBench;
 import io.ternmq.bench.compare.IsolationBench;
 import io.ternmq.bench.compare.KeysBench;
+import io.ternmq.bench.compare.LongPollBench;
 import io.ternmq.bench.compare.ManyQueuesBench;
 import io.ternmq.bench.compare.MatrixBench;
 import io.ternmq.bench.compare.MqttBench;
@@ -45,7 +46,7 @@ import jdk.jfr.FlightRecorder;
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "performance, matrix, matrix-load, regression, cluster, growth, growth-load, node, access, events, events-load, compaction, ageing, keys, keys-load, mqtt, isolation, load, first-send, failover-load, append, embedded, shards, jdbc, jdbc-soak, outbox, outbox-backlog, cost, queues, command-line, standby, restart, footprint, test-server, many-queues, timers, timer-load";
+            "performance, matrix, matrix-load, regression, cluster, growth, growth-load, node, access, events, events-load, compaction, ageing, keys, keys-load, mqtt, isolation, load, first-send, failover-load, append, embedded, shards, jdbc, jdbc-soak, outbox, outbox-backlog, cost, queues, command-line, long-polls, standby, restart, footprint, test-server, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 
@@ -107,6 +108,7 @@ public final class BenchMain {
             case "cost" -> new CostBench(options, System.out).run();
             case "queues" -> new QueuesBench(options, System.out).run();
             case "command-line" -> new CommandLineBench(options, System.out).run();
+            case "long-polls" -> new LongPollBench(options, System.out).run();
             case "standby" -> new StandbyBench(options, System.out).run();
             case "restart" -> new RestartBench(options, System.out).run();
             case "footprint" -> new FootprintBench(options, System.out).run();

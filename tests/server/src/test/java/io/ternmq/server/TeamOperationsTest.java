@@ -199,6 +199,26 @@ class TeamOperationsTest {
     }
 
     @Test
+    void anApplicationCountsTheDelayedMessagesOfItsTopic() throws Exception {
+        try (ServerFixture fixture = ServerFixture.start(folder, "flush.mode=async")) {
+            int port = fixture.server().httpPorts().get(0);
+            connect(port, null).accounts().put("ada", user(Role.ADMIN), AccountAdmin.Mode.CREATE);
+            List<Grant> grants = List.of(Grant.parse("topic:shop-*=send,receive"));
+            connect(port, "ada")
+                    .accounts()
+                    .put("shop", new AccountChange(null, null, "the-secret-of-all", null, grants), AccountAdmin.Mode.CREATE);
+
+            try (TernMQ queue = TernMQ.at("tern://" + fixture.address())
+                    .credentials(new Credentials("shop", "the-secret-of-all"))
+                    .open()) {
+                queue.send(Message.to("shop-orders").delay(Duration.ofHours(1)));
+
+                assertThat(queue.admin().topic("shop-orders").orElseThrow().waiting()).isEqualTo(1);
+            }
+        }
+    }
+
+    @Test
     void fairKeysAreShownOnlyToAUserWhoMayReadAllTopicsOfTheGroup() throws Exception {
         try (ServerFixture fixture = ServerFixture.start(folder, "flush.mode=async")) {
             try (TernMQ queue = open("tern://" + fixture.address())) {
