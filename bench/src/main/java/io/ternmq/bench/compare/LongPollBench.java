@@ -70,11 +70,21 @@ public final class LongPollBench {
     }
 
     private void startOnDatabase(ServerProcesses server, String url) throws Exception {
-        Path driver = Path.of(DriverManager.getDriver(url).getClass().getProtectionDomain().getCodeSource().getLocation().toURI());
+        Path driver = Path.of(DriverManager.getDriver(url)
+                .getClass()
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
         Path drivers = Directories.recreate(work.resolve("drivers-data"));
         Files.copy(driver, drivers.resolve(driver.getFileName()));
         List<String> command = List.of(
-                tern.resolve("bin/tern").toString(), "server", "--store", url, "--data", Directories.recreate(work.resolve("store-data")).toString());
+                tern.resolve("bin/tern").toString(),
+                "server",
+                "--store",
+                url,
+                "--data",
+                Directories.recreate(work.resolve("store-data")).toString());
         server.start("store", command, Map.of("TERN_DRIVERS", drivers.toString()), HTTP_PORT);
         server.awaitOutput("store", " is ready");
     }
@@ -92,7 +102,8 @@ public final class LongPollBench {
     }
 
     private void measureHttp(String queue) throws Exception {
-        var take = URI.create("http://127.0.0.1:" + HTTP_PORT + "/api/v1/groups/http/take?topic=" + TOPIC + "&wait=" + WAIT.toMillis() + "ms");
+        var take = URI.create("http://127.0.0.1:" + HTTP_PORT + "/api/v1/groups/http/take?topic=" + TOPIC + "&wait="
+                + WAIT.toMillis() + "ms");
         measure(queue + ", HTTP", () -> {
             var connection = (HttpURLConnection) take.toURL().openConnection();
             connection.setRequestMethod("POST");

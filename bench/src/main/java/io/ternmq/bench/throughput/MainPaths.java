@@ -61,6 +61,8 @@ public final class MainPaths implements AutoCloseable {
         paced = new LatencyClient(kafkaAddress);
         http = URI.create("http://" + httpAddress + "/api/v1/topics/" + SENT + "/messages");
         sendRecords(RECORDS, BACKLOG);
+        // Until its first response, a client sends single messages. Their share of the backlog would differ by chance.
+        TopicFill.send(mq, CHUNK, () -> Message.to(SENT).body(SMALL));
         TopicFill.send(mq, BACKLOG, () -> Message.to(MESSAGES).body(SMALL));
     }
 
@@ -138,7 +140,8 @@ public final class MainPaths implements AutoCloseable {
     private void readBacklog() {
         try (Reader reader = mq.reader(MESSAGES).startAt(StartAt.EARLIEST).open()) {
             for (int left = BACKLOG; left > 0; ) {
-                int count = reader.read(CHUNK, Duration.ofSeconds(ThroughputClient.TIMEOUT_S)).size();
+                int count = reader.read(CHUNK, Duration.ofSeconds(ThroughputClient.TIMEOUT_S))
+                        .size();
                 if (count == 0) {
                     throw new IllegalStateException(MESSAGES + ": " + left + " messages are missing");
                 }
