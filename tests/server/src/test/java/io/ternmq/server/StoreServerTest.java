@@ -113,12 +113,15 @@ class StoreServerTest {
     void aReceiveWithoutAWaitFindsWhatIsStored() throws Exception {
         startOne();
         a.text("PUT", "topics/orders", "{\"partitions\":2}");
-        for (String wait : List.of("", "&wait=1ms", "&wait=10ms", "")) {
+        for (String wait : List.of("&wait=30s", "", "&wait=1ms", "&wait=10ms", "")) {
             a.text("POST", "topics/orders/messages", "{\"body\":\"order\"}");
             String take = "groups/billing/take?topic=orders&lease=1h" + wait;
 
-            assertThat(a.json("POST", take, "").findValuesAsText("body")).containsExactly("order");
-            assertThat(a.json("POST", take, "").get("items")).isEmpty();
+            assertThat(a.json("POST", take, "").findValuesAsText("body"))
+                    .as(take)
+                    .containsExactly("order");
+            assertThat(a.json("POST", "groups/billing/take?topic=orders", "").get("items"))
+                    .isEmpty();
         }
     }
 

@@ -50,8 +50,8 @@ final class GroupTopic {
     /** Prefetching continues for this long after a receive, since another one is likely to follow. */
     private static final long PREFETCH_LINGER_MS = 500;
 
-    /** A process that has only some of the partitions after this time shares them with others. */
-    private static final long CLAIMING_MS_MAX = 1_000;
+    /** The time that a first member needs to claim its partitions, and to load their state. */
+    private static final long STARTING_MS = 1_000;
 
     private final String topic;
     private final Context context;
@@ -193,13 +193,11 @@ final class GroupTopic {
         return receives;
     }
 
-    /** Returns whether this process has claimed its partitions, and has loaded what they held when the receive began. */
+    /** Returns whether this process has loaded what its partitions held when the receive began. */
     synchronized boolean hasLoaded(long receive) {
         long nowMs = context.time().nowMs();
-        JdbcTopic known = context.topics().cached(topic);
-        boolean hasClaimed = nowMs - joinedMs >= CLAIMING_MS_MAX
-                || (known != null && owned.size() >= known.parts().size());
-        return hasClaimed && owned.values().stream().noneMatch(each -> each.isBehind(receive) || each.isLoading(nowMs));
+        return nowMs - joinedMs >= STARTING_MS
+                && owned.values().stream().noneMatch(each -> each.isBehind(receive) || each.isLoading(nowMs));
     }
 
     /** Returns how many rows to read at once from a partition with a backlog. Together, those partitions fill a batch. */
