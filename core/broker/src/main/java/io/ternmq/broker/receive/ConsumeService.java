@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  * loop.
  */
 public final class ConsumeService {
-    /** The interval at which a request paused by back-pressure checks for free memory. */
-    static final long MEMORY_RETRY_MS = 50;
+    /** The longest interval at which a request paused by back-pressure checks for free memory. */
+    private static final long MEMORY_RETRY_MS_MAX = 50;
 
     private static final int DELAYED_REQUEST_BYTES = 1_024;
     private static final Callback<Object> IGNORED = Callback.of(result -> {}, rejection -> {});
@@ -296,6 +296,16 @@ public final class ConsumeService {
 
     private Topic topic(String name, int queueId) {
         return queueId == LeaseRequest.ANY_QUEUE ? rules.topic(name) : rules.queue(name, queueId);
+    }
+
+    /**
+     * Returns the pause before the next check for free memory. It begins short, because the memory is usually held by the
+     * client's own responses, which its socket is about to take.
+     *
+     * @param lastMs the request's last pause; 0 if it had none
+     */
+    static long memoryPauseMs(long lastMs) {
+        return Math.min(MEMORY_RETRY_MS_MAX, Math.max(1, 2 * lastMs));
     }
 
     Broker broker() {

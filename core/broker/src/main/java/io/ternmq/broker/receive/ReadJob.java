@@ -88,6 +88,7 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
 
     private boolean waited;
     private long deadlineMs;
+    private long memoryPauseMs;
 
     /** @param claim the claim on the queue, whether or not the member holds it yet; null if none is needed */
     ReadJob(
@@ -281,7 +282,8 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
 
     private void waitForMemory() {
         broker().memory().limits().hit(LimitKind.RESPONSE_MEMORY, client.name());
-        retryLater(ConsumeService.MEMORY_RETRY_MS, OffsetReadResult.Kind.PASSED_OVER);
+        memoryPauseMs = ConsumeService.memoryPauseMs(memoryPauseMs);
+        retryLater(memoryPauseMs, OffsetReadResult.Kind.PASSED_OVER);
     }
 
     /** Delays the read if the group or the user is over its rate. Returns whether it may proceed now. */

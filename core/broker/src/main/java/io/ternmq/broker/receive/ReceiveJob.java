@@ -63,6 +63,7 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
     private final long deadlineMs;
     private int tries;
     private long heldUntilMs;
+    private long memoryPauseMs;
     private long oldestMs;
 
     /** The retries of deleted topics that the last read has skipped. */
@@ -132,7 +133,8 @@ final class ReceiveJob implements LongPoll.Requester<AcquireLeases> {
             hold(nowMs, holdMs);
         } else if (availableBytes == 0 || (refusedBytes > 0 && !client.memory().fits(refusedBytes))) {
             broker().memory().limits().hit(LimitKind.RESPONSE_MEMORY, client.name());
-            hold(nowMs, ConsumeService.MEMORY_RETRY_MS);
+            memoryPauseMs = ConsumeService.memoryPauseMs(memoryPauseMs);
+            hold(nowMs, memoryPauseMs);
         } else if (client.beginWaiting()) {
             tries++;
             var poll = new LongPoll<>(client, this);
