@@ -203,17 +203,19 @@ class TeamOperationsTest {
         try (ServerFixture fixture = ServerFixture.start(folder, "flush.mode=async")) {
             int port = fixture.server().httpPorts().get(0);
             connect(port, null).accounts().put("ada", user(Role.ADMIN), AccountAdmin.Mode.CREATE);
+            String secret = "0123456789abcdef0123456789abcdef";
             List<Grant> grants = List.of(Grant.parse("topic:shop-*=send,receive"));
             connect(port, "ada")
                     .accounts()
-                    .put("shop", new AccountChange(null, null, "the-secret-of-all", null, grants), AccountAdmin.Mode.CREATE);
+                    .put("shop", new AccountChange(null, null, null, secret, grants), AccountAdmin.Mode.CREATE);
 
             try (TernMQ queue = TernMQ.at("tern://" + fixture.address())
-                    .credentials(new Credentials("shop", "the-secret-of-all"))
+                    .credentials(new Credentials("shop", secret))
                     .open()) {
                 queue.send(Message.to("shop-orders").delay(Duration.ofHours(1)));
 
-                assertThat(queue.admin().topic("shop-orders").orElseThrow().waiting()).isEqualTo(1);
+                assertThat(queue.admin().topic("shop-orders").orElseThrow().waiting())
+                        .isEqualTo(1);
             }
         }
     }

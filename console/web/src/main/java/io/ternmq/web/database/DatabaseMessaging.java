@@ -142,7 +142,8 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
 
     private CompletableFuture<List<LeasedMessage>> lease(
             GroupMember member, Take take, CompletableFuture<Boolean> cancelled) {
-        BooleanSupplier isLoaded = leases.loading(take.group(), take.subscription().topic());
+        BooleanSupplier isLoaded =
+                leases.loading(take.group(), take.subscription().topic());
         long untilMs = engine.clock().millis() + LOADING_MS_MAX;
         return lease(member, take, take.waitMs(), cancelled)
                 .thenCompose(leased -> orOnceLoaded(leased, member, take, isLoaded, untilMs, cancelled));

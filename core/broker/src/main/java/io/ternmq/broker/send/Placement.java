@@ -132,8 +132,7 @@ final class Placement {
     }
 
     private static AppendRule once(Request request, RecordWriter writer, LongFunction<AppendRule> rule) {
-        return new TimerCallRule(
-                request.topic(), writer.options().call(), writer.uniqueKey(), rule);
+        return new TimerCallRule(request.topic(), writer.options().call(), writer.uniqueKey(), rule);
     }
 
     /**
@@ -387,7 +386,10 @@ final class Placement {
     private SendCommand half(Request request, RecordWriter writer) {
         Map<String, String> updated = writer.change(properties -> {
             HalfRule.prepare(
-                    properties, request.topic().name(), request.queueId(), writer.options().producerGroup());
+                    properties,
+                    request.topic().name(),
+                    request.queueId(),
+                    writer.options().producerGroup());
             HalfRule.preparedBy(properties, request.client().id());
             addWaiting(request, writer, properties);
         });

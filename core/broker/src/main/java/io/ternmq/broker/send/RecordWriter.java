@@ -273,7 +273,8 @@ final class RecordWriter {
 
     /** Returns the message's id; empty if it has none. */
     String uniqueKey() {
-        return fields.propertiesBytes().getStringWithoutLengthUtf8(properties.uniqueKeyIndex(), properties.uniqueKeyLength());
+        return fields.propertiesBytes()
+                .getStringWithoutLengthUtf8(properties.uniqueKeyIndex(), properties.uniqueKeyLength());
     }
 
     /** Returns a property's value; empty if it is not set. */

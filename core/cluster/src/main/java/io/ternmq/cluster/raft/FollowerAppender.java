@@ -76,7 +76,8 @@ final class FollowerAppender extends GrpcLogAppender {
     public long getHeartbeatWaitTimeMs() {
         boolean isDue = getRaftLog().isOpened()
                 && pacing.needsHeartbeat(applicableIndex(getRaftLog().getLastCommittedIndex()))
-                && getFollower().getMatchIndex() == getRaftLog().getNextIndex() - 1; // or else a later request announces it
+                && getFollower().getMatchIndex()
+                        == getRaftLog().getNextIndex() - 1; // or else a later request announces it
         return isDue ? 0 : super.getHeartbeatWaitTimeMs();
     }
 

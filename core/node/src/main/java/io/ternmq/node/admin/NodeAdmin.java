@@ -116,7 +116,9 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
                 return deferred.isEmpty()
                         ? CompletableFuture.completedFuture(true)
                         : threads.submit(() -> {
-                            deferred.push(new MetadataCoordinator(node.router(), dispatcher), node.router().shards());
+                            deferred.push(
+                                    new MetadataCoordinator(node.router(), dispatcher),
+                                    node.router().shards());
                             return true;
                         });
             }

@@ -55,7 +55,8 @@ public final class PartRunner {
             public void run() {
                 if (results.size() == parts.size()) {
                     var unused = series.finish()
-                            .whenComplete((done, failure) -> client.callerLoop().execute(() -> client.guard(() -> complete(failure))));
+                            .whenComplete((done, failure) ->
+                                    client.callerLoop().execute(() -> client.guard(() -> complete(failure))));
                 } else if (client.isOpen()) {
                     P part = parts.get(results.size());
                     var unused = submit(series, client, part, work, ifInvalid, rejected)
@@ -107,6 +108,7 @@ public final class PartRunner {
                         return new Result<>(rejected.apply(part, rejection), true);
                     }
                 })
-                .exceptionally(failure -> new Result<>(rejected.apply(part, AdminRejection.of((AdminException) failure, ifInvalid)), true));
+                .exceptionally(failure -> new Result<>(
+                        rejected.apply(part, AdminRejection.of((AdminException) failure, ifInvalid)), true));
     }
 }

@@ -96,10 +96,13 @@ class ShardsAgreeTest {
                 .toList();
         long count = 0;
         for (int port : cluster.kafkaPorts()) {
-            count += call(port, ListOffsetsApi.API, 1, new ListOffsetsApi.Request(-1, (byte) 0, wanted)).topics().stream()
-                    .flatMap(topic -> topic.partitions().stream())
-                    .filter(partition -> partition.errorCode() == KafkaError.NONE)
-                    .count();
+            count +=
+                    call(port, ListOffsetsApi.API, 1, new ListOffsetsApi.Request(-1, (byte) 0, wanted))
+                            .topics()
+                            .stream()
+                            .flatMap(topic -> topic.partitions().stream())
+                            .filter(partition -> partition.errorCode() == KafkaError.NONE)
+                            .count();
         }
         return count;
     }
@@ -112,20 +115,25 @@ class ShardsAgreeTest {
         List<Set<Integer>> epochs = new ArrayList<>();
         IntStream.range(0, PARTITIONS).forEach(partition -> epochs.add(new HashSet<>()));
 
-        await().atMost(PATIENCE).pollInSameThread().pollInterval(Duration.ofMillis(1)).until(() -> {
-            int knownCount = 0;
-            for (int port : cluster.kafkaPorts()) {
-                for (MetadataApi.Partition partition : describeOrCreate(port, "auto-created")) {
-                    if (partition.leaderEpoch() >= 0) {
-                        epochs.get(partition.partitionIndex()).add(partition.leaderEpoch());
-                        knownCount++;
+        await().atMost(PATIENCE)
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(1))
+                .until(() -> {
+                    int knownCount = 0;
+                    for (int port : cluster.kafkaPorts()) {
+                        for (MetadataApi.Partition partition : describeOrCreate(port, "auto-created")) {
+                            if (partition.leaderEpoch() >= 0) {
+                                epochs.get(partition.partitionIndex()).add(partition.leaderEpoch());
+                                knownCount++;
+                            }
+                        }
                     }
-                }
-            }
-            return knownCount == PARTITIONS * cluster.kafkaPorts().size();
-        });
+                    return knownCount == PARTITIONS * cluster.kafkaPorts().size();
+                });
 
-        assertThat(epochs).allSatisfy(ofPartition -> assertThat(ofPartition).singleElement().isNotEqualTo(0));
+        assertThat(epochs)
+                .allSatisfy(
+                        ofPartition -> assertThat(ofPartition).singleElement().isNotEqualTo(0));
     }
 
     private static List<MetadataApi.Partition> describeOrCreate(int port, String topic) {

@@ -39,7 +39,8 @@ public final class DeferredChanges {
         }
         List<String> all = List.copyOf(names);
         for (int from = 0; from < all.size(); from += NAMES_PER_PUSH) {
-            push.definitions(all.subList(from, Math.min(all.size(), from + NAMES_PER_PUSH)), ShardCalls.copying(shards));
+            push.definitions(
+                    all.subList(from, Math.min(all.size(), from + NAMES_PER_PUSH)), ShardCalls.copying(shards));
         }
     }
 }

@@ -111,7 +111,7 @@ record Replicated<V>(ShardCalls calls, Function<V, String> name, BinaryOperator<
             if (round == 1) {
                 calls.push()
                         .definitions(
- List.of(changedName),
+                                List.of(changedName),
                                 lagging.stream()
                                         .filter(part -> !part.isUnreachable())
                                         .map(ShardCalls.Part::shard)

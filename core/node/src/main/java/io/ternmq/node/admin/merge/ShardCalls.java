@@ -64,7 +64,8 @@ public final class ShardCalls {
     }
 
     /** @param deferred null if each change of a topic or group waits for all shards */
-    public ShardCalls(List<ShardHandle> shards, Starter starter, MetadataPush push, @Nullable DeferredChanges deferred) {
+    public ShardCalls(
+            List<ShardHandle> shards, Starter starter, MetadataPush push, @Nullable DeferredChanges deferred) {
         this.deferred = deferred;
         this.push = push;
         this.shards = shards;
