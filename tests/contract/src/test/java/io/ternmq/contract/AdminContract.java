@@ -265,6 +265,7 @@ abstract class AdminContract extends TopicContract {
         assertThat(dead.unresolved()).isEqualTo(2);
     }
 
+    @SuppressWarnings("try") // the subscription is only closed
     private void deadLetter(String from, List<String> bodies) {
         mq.send(bodies.stream().map(body -> Message.to(from).body(body)).toList());
         DeadLetterQueue dead = mq.admin().deadLetters(group);
