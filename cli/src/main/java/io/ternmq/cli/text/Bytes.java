@@ -11,7 +11,7 @@ import org.agrona.UnsafeApi;
 public final class Bytes {
     private static final long ARRAY_START = UnsafeApi.arrayBaseOffset(byte[].class);
     private static final long EACH = 0x0101010101010101L;
-    private static final long TOP_BITS = 0x80 * EACH;
+    private static final long TOP_BITS = 0x8080808080808080L;
 
     private Bytes() {}
 

@@ -78,7 +78,7 @@ public final class Messages implements MessageAdmin {
         }
         int queueNo = topic.queueNo(partition);
         long from = Math.max(offset, shard.queues().minOffset(queueNo));
-        var page = new RecordPage(codecs);
+        var page = new RecordPage(countMax, codecs);
         ReadResult result =
                 shard.reader().read(queueNo, from, RecordPage.limits(countMax), TagFilter.ALL, page, shard.scratch());
         long nextOffset = switch (result.end()) {

@@ -18,14 +18,15 @@ final class RecordPage implements RecordSink {
     /** Limits what the page expands to in the client, unless its first record alone is larger. */
     private static final int BYTES_MAX = 512 << 10;
 
-    private final ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
+    private final ExpandableArrayBuffer bytes;
     private final RecordBatchWriter deltas = new RecordBatchWriter();
     private final int codecs;
     private int end;
     private long expandedBytes;
     private int savedBytes;
 
-    RecordPage(int codecs) {
+    RecordPage(int countMax, int codecs) {
+        this.bytes = new ExpandableArrayBuffer(Math.min(countMax, COUNT_MAX) * (BYTES_MAX / COUNT_MAX));
         this.codecs = codecs;
     }
 

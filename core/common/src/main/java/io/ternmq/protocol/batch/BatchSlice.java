@@ -119,7 +119,10 @@ public final class BatchSlice {
     }
 
     public byte[] body() {
-        return Arrays.copyOfRange(record.bytes, record.valueIndex, record.valueIndex + Math.max(0, record.valueLength));
+        byte[] body =
+                new byte[Math.max(0, record.valueLength)]; // in this form, the JIT does not fill it with zeros first
+        System.arraycopy(record.bytes, record.valueIndex, body, 0, body.length);
+        return body;
     }
 
     public byte[] properties() {

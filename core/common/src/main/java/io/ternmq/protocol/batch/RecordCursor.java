@@ -166,7 +166,7 @@ final class RecordCursor {
             int first = bytes[at];
             int second = bytes[at + 1];
             if (first >= 0 || second >= 0) {
-                int zigzag = first >= 0 ? first : (first & VARINT_MASK) | (second << VARINT_BITS);
+                long zigzag = first >= 0 ? first : (first & VARINT_MASK) | ((long) second << VARINT_BITS);
                 at += first >= 0 ? 1 : 2;
                 return (zigzag >>> 1) ^ -(zigzag & 1);
             }

@@ -188,7 +188,11 @@ public final class FairKeys {
     }
 
     private FairKeyState activate(String name) {
-        FairKeyState key = byName.computeIfAbsent(name, any -> new FairKeyState(this, name, policy.rule(name)));
+        FairKeyState key = byName.get(name);
+        if (key == null) {
+            key = new FairKeyState(this, name, policy.rule(name));
+            byName.put(name, key);
+        }
         activeCount += key.isIdle() ? 1 : 0;
         return key;
     }

@@ -141,8 +141,8 @@ final class FairReadAhead {
             }
         }
 
-        private void cutTailAfter(long offset) {
-            while (!tail.isEmpty() && tail.getFirst().offset() <= offset) {
+        private void cutTail() {
+            while (!tail.isEmpty()) {
                 tail.removeFirst().isInTail = false;
             }
         }
@@ -184,8 +184,8 @@ final class FairReadAhead {
 
     /** Called when a message is delivered or removed. No range may cover it from then on. */
     void onTaken(Backlog backlog, WindowEntry<?> message) {
-        if (message.isInTail) {
-            backlog.cutTailAfter(message.offset());
+        while (message.isInTail) {
+            backlog.tail.removeFirst().isInTail = false;
         }
     }
 
@@ -193,7 +193,7 @@ final class FairReadAhead {
     void onChainParked(long backlogKey) {
         Backlog backlog = backlogs.get(backlogKey);
         if (backlog != null) {
-            backlog.cutTailAfter(ParkedKeys.NONE);
+            backlog.cutTail();
         }
     }
 

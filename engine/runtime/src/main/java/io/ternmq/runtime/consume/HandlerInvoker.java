@@ -58,7 +58,7 @@ final class HandlerInvoker {
         if (!interceptors.isEmpty()) {
             failureMdc.reset();
         }
-        contextPropagation.begin(messages);
+        ContextPropagation.Handling handling = contextPropagation.begin(messages);
         // a mutable holder, because ThreadLocal.set() costs more than a fast handler
         boolean[] isRunning = running.get();
         isRunning[0] = true;
@@ -75,7 +75,7 @@ final class HandlerInvoker {
             throw e;
         } finally {
             isRunning[0] = false;
-            contextPropagation.end();
+            handling.end();
         }
     }
 

@@ -5,7 +5,6 @@ import io.ternmq.ReceivedMessage;
 import io.ternmq.admin.TraceParent;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -23,26 +22,34 @@ public final class ContextPropagation {
     // Not static, so that context neither leaks between TernMQ instances nor outlives its instance. The holder is
     // reused, because setting a thread-local costs more than a fast handler.
     @SuppressWarnings("ThreadLocalUsage")
-    private final ThreadLocal<AtomicReference<@Nullable List<ReceivedMessage>>> handled =
-            ThreadLocal.withInitial(AtomicReference::new);
+    private final ThreadLocal<Handling> handled = ThreadLocal.withInitial(Handling::new);
+
+    /** What one thread is handling. */
+    public static final class Handling {
+        private @Nullable List<ReceivedMessage> messages;
+
+        private Handling() {}
+
+        public void end() {
+            messages = null;
+        }
+    }
 
     /** Spares a pure producer the thread-local. Not volatile: a thread needs to see only its own write. */
     private boolean isUsed;
 
     /** Sets the messages (at least one) that the current thread is handling. */
-    public void begin(List<ReceivedMessage> messages) {
+    public Handling begin(List<ReceivedMessage> messages) {
         if (!isUsed) {
             isUsed = true;
         }
-        handled.get().setPlain(messages);
-    }
-
-    public void end() {
-        handled.get().setPlain(null);
+        Handling handling = handled.get();
+        handling.messages = messages;
+        return handling;
     }
 
     public Message propagate(Message message) {
-        List<ReceivedMessage> parents = isUsed ? handled.get().getPlain() : null;
+        List<ReceivedMessage> parents = isUsed ? handled.get().messages : null;
         if (parents == null) {
             return message;
         }

@@ -23,11 +23,11 @@ class ContextPropagationTest {
 
     @Test
     void handlerPropagatesTheMessagesLaneAndTrace() {
-        contextPropagation.begin(List.of(message("v2", ONE)));
+        ContextPropagation.Handling handling = contextPropagation.begin(List.of(message("v2", ONE)));
         Message heir = contextPropagation.propagate(SENT);
         assertThat(heir.lane()).contains("v2");
         assertThat(heir.properties()).isEqualTo(ONE);
-        contextPropagation.end();
+        handling.end();
         assertThat(contextPropagation.propagate(SENT)).isSameAs(SENT);
     }
 
