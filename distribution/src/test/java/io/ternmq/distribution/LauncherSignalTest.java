@@ -36,7 +36,12 @@ class LauncherSignalTest {
     private static List<ProcessHandle> rehearsingJvms(Program launcher) {
         return launcher.process()
                 .descendants()
-                .filter(child -> child.info().commandLine().orElse("").contains("ArchiveClassesAtExit"))
+                .filter(LauncherSignalTest::isRehearsing)
                 .toList();
+    }
+
+    private static boolean isRehearsing(ProcessHandle process) {
+        String command = process.info().commandLine().orElse("");
+        return command.contains("ArchiveClassesAtExit") || command.contains("DumpLoadedClassList");
     }
 }

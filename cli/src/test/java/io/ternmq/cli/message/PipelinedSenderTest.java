@@ -61,7 +61,7 @@ class PipelinedSenderTest {
     }
 
     /** Leaves the first attempt of each list open. */
-    private class OpenLists implements PipelinedSender.Transport {
+    private static final class OpenLists implements PipelinedSender.Transport {
         final List<List<Outgoing>> lists = new ArrayList<>();
         final List<List<Outgoing>> repeated = new ArrayList<>();
         final List<CompletableFuture<RawSendResult>> open = new ArrayList<>();
