@@ -69,7 +69,7 @@ class LogCacheTest {
         int begin = 0;
         while (end < LOG.length - 3 * MIB) {
             if (capacity == 0 || random.nextInt(10) == 0) {
-                allowedBytes = 2 + random.nextInt(4 * MIB);
+                allowedBytes = 2L + random.nextInt(4 * MIB);
                 cache.trim();
                 int allowed = Integer.highestOneBit((int) Math.min(BYTES_MAX, allowedBytes));
                 begin = allowed == capacity ? begin : end;

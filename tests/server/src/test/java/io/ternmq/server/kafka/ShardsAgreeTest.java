@@ -79,7 +79,7 @@ class ShardsAgreeTest {
         List<String> names = IntStream.range(0, 40).mapToObj(i -> "tenant-" + i).toList();
 
         create(names);
-        assertThat(partitionsThatLeadersHave(names)).isEqualTo(names.size() * PARTITIONS);
+        assertThat(partitionsThatLeadersHave(names)).isEqualTo((long) names.size() * PARTITIONS);
 
         admin.deleteTopics(names).all().get();
         create(names.subList(0, 2));
