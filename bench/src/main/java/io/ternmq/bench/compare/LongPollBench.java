@@ -28,6 +28,8 @@ public final class LongPollBench {
     private static final String TOPIC = "idle";
     private static final Duration WAIT = Duration.ofMillis(23);
     private static final int POLLS = 50;
+    private static final Duration WARM_UP_WAIT = Duration.ofMillis(1);
+    private static final Duration WARM_UP = Duration.ofSeconds(3);
     private static final int HTTP_PORT = 8_080;
 
     private final PrintStream out;
@@ -35,7 +37,7 @@ public final class LongPollBench {
     private final Path tern;
 
     private interface Poll {
-        void run() throws Exception;
+        void run(Duration wait) throws Exception;
     }
 
     public LongPollBench(Options options, PrintStream out) {
@@ -93,18 +95,18 @@ public final class LongPollBench {
         try (TernMQ mq = TernMQ.at(url).open()) {
             mq.admin().putTopic(TOPIC, 2);
             try (Receiver receiver = mq.receiver("java", TOPIC).open()) {
-                measure(queue + ", Java by lease", () -> receiver.receive(1, Duration.ofMinutes(1), WAIT));
+                measure(queue + ", Java by lease", wait -> receiver.receive(1, Duration.ofMinutes(1), wait));
             }
             try (Reader reader = mq.reader(TOPIC).open()) {
-                measure(queue + ", Java by offset", () -> reader.read(1, WAIT));
+                measure(queue + ", Java by offset", wait -> reader.read(1, wait));
             }
         }
     }
 
     private void measureHttp(String queue) throws Exception {
-        var take = URI.create("http://127.0.0.1:" + HTTP_PORT + "/api/v1/groups/http/take?topic=" + TOPIC + "&wait="
-                + WAIT.toMillis() + "ms");
-        measure(queue + ", HTTP", () -> {
+        measure(queue + ", HTTP", wait -> {
+            var take = URI.create("http://127.0.0.1:" + HTTP_PORT + "/api/v1/groups/http/take?topic=" + TOPIC + "&wait="
+                    + wait.toMillis() + "ms");
             var connection = (HttpURLConnection) take.toURL().openConnection();
             connection.setRequestMethod("POST");
             try (InputStream response = connection.getInputStream()) {
@@ -113,30 +115,40 @@ public final class LongPollBench {
         });
     }
 
-    /** The consumer hides its fetches, so each poll ends when its count of responses has risen. */
     private void measureKafka(String queue) throws Exception {
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", "127.0.0.1:" + Ports.KAFKA, "fetch.max.wait.ms", (int) WAIT.toMillis());
-        try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-            consumer.assign(List.of(new TopicPartition(TOPIC, 0), new TopicPartition(TOPIC, 1)));
-            var fetches = consumer.metrics().values().stream()
-                    .filter(metric -> metric.metricName().name().equals("fetch-total"))
-                    .findFirst()
-                    .orElseThrow();
-            measure(queue + ", Kafka", () -> {
-                for (Object before = fetches.metricValue(); before.equals(fetches.metricValue()); ) {
-                    consumer.poll(Duration.ZERO);
-                }
-            });
+        try (var warmUp = kafkaConsumer(WARM_UP_WAIT);
+                var measured = kafkaConsumer(WAIT)) {
+            measure(queue + ", Kafka", wait -> awaitFetch(wait.equals(WAIT) ? measured : warmUp));
         }
     }
 
-    /** As many polls before the measured ones warm both sides up. */
+    private static KafkaConsumer<byte[], byte[]> kafkaConsumer(Duration wait) {
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", "127.0.0.1:" + Ports.KAFKA, "fetch.max.wait.ms", (int) wait.toMillis());
+        var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        consumer.assign(List.of(new TopicPartition(TOPIC, 0), new TopicPartition(TOPIC, 1)));
+        return consumer;
+    }
+
+    /** The consumer hides its fetches, so one has ended when its count of responses has risen. */
+    private static void awaitFetch(KafkaConsumer<?, ?> consumer) {
+        var fetches = consumer.metrics().values().stream()
+                .filter(metric -> metric.metricName().name().equals("fetch-total"))
+                .findFirst()
+                .orElseThrow();
+        for (Object before = fetches.metricValue(); before.equals(fetches.metricValue()); ) {
+            consumer.poll(Duration.ZERO);
+        }
+    }
+
     private void measure(String name, Poll poll) throws Exception {
+        for (long endNanos = System.nanoTime() + WARM_UP.toNanos(); endNanos - System.nanoTime() > 0; ) {
+            poll.run(WARM_UP_WAIT);
+        }
         double[] lateMs = new double[POLLS];
-        for (int i = -POLLS; i < POLLS; i++) {
+        for (int i = -POLLS; i < POLLS; i++) { // the first half lets the JIT compilers finish
             long startNanos = System.nanoTime();
-            poll.run();
+            poll.run(WAIT);
             lateMs[Math.max(0, i)] = (System.nanoTime() - startNanos - WAIT.toNanos()) / 1e6;
         }
         double most = Arrays.stream(lateMs).max().orElseThrow();
