@@ -20,7 +20,7 @@ public final class ExtensionHeaders {
     /** Consumers do not get this one, because a client that forwards headers would delay the record again. */
     public static final String DELAY_MS = "tern-delay-ms";
 
-    private static final String ID = "tern-id";
+    public static final String ID = "tern-id";
 
     private static final String DELIVER_AT = "tern-deliver-at";
 

@@ -116,6 +116,26 @@ public final class BatchedRecords {
         return isDelta ? delta.bodyLength() : base.bodyLength();
     }
 
+    /** Returns the size of the id of a message that {@linkplain #hasBaseProperties has its base's properties}, or 0. */
+    public int idLength() {
+        int length = isDelta ? delta.prefixLength() + delta.ownLength() + delta.suffixLength() : propertiesLength;
+        return beforeId == Integer.MAX_VALUE ? 0 : length - beforeId - afterId;
+    }
+
+    /** Copies the {@link #idLength} bytes of the id, without the cost of {@link #properties}. */
+    public void copyId(byte[] out, int index) {
+        if (!isDelta) {
+            view.getBytes(propertiesIndex + beforeId, out, index, idLength());
+            return;
+        }
+        int shared = delta.prefixLength() - beforeId;
+        int suffix = delta.suffixLength();
+        view.getBytes(propertiesIndex + beforeId, out, index, shared);
+        view.getBytes(delta.ownIndex(), out, index + shared, delta.ownLength());
+        view.getBytes(
+                propertiesIndex + propertiesLength - suffix, out, index + shared + delta.ownLength(), suffix - afterId);
+    }
+
     /** Returns a copy of the encoded properties. */
     public byte[] properties() {
         if (!isDelta) {

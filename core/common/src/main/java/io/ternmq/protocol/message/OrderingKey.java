@@ -57,6 +57,11 @@ public final class OrderingKey {
         }
     }
 
+    /** Returns whether a client has sent the message as the copy of a Kafka producer's record. */
+    public static boolean isCopyOfKafkaRecord(Map<String, String> properties) {
+        return properties.containsKey(PropertyNames.ORDERED_BY_KEY) && !isMarkedJob(properties);
+    }
+
     /** Returns whether {@link #markJob} has marked the message, or the job that it is a copy of. */
     public static boolean isMarkedJob(Map<String, String> properties) {
         return OF_JOB.equals(properties.get(PropertyNames.ORDERED_BY_KEY));

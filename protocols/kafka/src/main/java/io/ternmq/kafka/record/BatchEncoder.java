@@ -12,6 +12,7 @@ import io.ternmq.protocol.message.BodyDecompression;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.message.OrderingKey;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.PropertyScanner;
 import io.ternmq.protocol.message.SysFlag;
@@ -41,6 +42,14 @@ public final class BatchEncoder {
     private static final int NONE = -1;
 
     private static final byte[] NO_HEADERS = {0};
+    private static final byte[] ID_NAME = utf8(ExtensionHeaders.ID);
+
+    /** The count of one header, and the name of {@link ExtensionHeaders#ID}. */
+    private static final byte[] ONLY_ID = ByteBuffer.allocate(2 + ID_NAME.length)
+            .put((byte) Varints.zigzag(1))
+            .put((byte) Varints.zigzag(ID_NAME.length))
+            .put(ID_NAME)
+            .array();
 
     // A marker's key has a version and the type; its value has a version and the coordinator's epoch.
     private static final byte[] ABORT_KEY = {0, 0, 0, 0};
@@ -73,8 +82,21 @@ public final class BatchEncoder {
     private int keyIndex;
     private int keyLength;
     private byte[] encodedHeaders = NO_HEADERS;
+
+    /** Whether {@link #encodedHeaders} end with the name of the id's header, which each message's id must follow. */
+    private boolean endsWithId;
+
     private boolean isBodyNull;
     private boolean describesBase;
+
+    /** How a message gets the header with its id. */
+    private enum IdHeader {
+        NONE,
+        /** With its other headers. */
+        ENCODED,
+        /** After them, so that the messages which differ only in their ids can share those. */
+        APPENDED
+    }
 
     /** Adjacent stored batches, which belong before {@code outIndex} of the encoded ones. */
     private static final class Slice {
@@ -139,10 +161,14 @@ public final class BatchEncoder {
         }
         boolean hasBaseProperties = message.hasBaseProperties();
         if (message.isBase() || !hasBaseProperties || !describesBase) {
-            describe(message.properties(), isStillCompressed);
+            // A Kafka producer's record stays as it was sent.
+            boolean isOfKafka = (message.sysFlag() & SysFlag.ORDERED_BY_KEY) != 0;
+            IdHeader id = hasBaseProperties && message.idLength() > 0 ? IdHeader.APPENDED : IdHeader.ENCODED;
+            describe(message.properties(), isStillCompressed, isOfKafka ? IdHeader.NONE : id);
             describesBase = hasBaseProperties;
         }
         valueLength = isBodyNull && valueLength == 0 ? NONE : valueLength;
+        int idLength = endsWithId ? message.idLength() : 0;
         boolean hasAppendTime = (message.sysFlag() & SysFlag.APPEND_TIME) != 0;
         boolean beginsBatch =
                 count > 0 && (hasAppendTime != isAppendTime || (isAppendTime && timestamp != baseTimestamp));
@@ -151,7 +177,10 @@ public final class BatchEncoder {
         begin(
                 beginsBatch || count == 0 ? 0 : offset - baseOffset,
                 beginsBatch || count == 0 ? 0 : timestamp - baseTimestamp,
-                bytesSize(keyLength) + bytesSize(valueLength) + encodedHeaders.length);
+                bytesSize(keyLength)
+                        + bytesSize(valueLength)
+                        + encodedHeaders.length
+                        + (endsWithId ? bytesSize(idLength) : 0));
         bytes(keySource, keyIndex, keyLength);
         varlong(valueLength);
         if (valueLength > 0) {
@@ -160,6 +189,11 @@ public final class BatchEncoder {
         }
         System.arraycopy(encodedHeaders, 0, out, length, encodedHeaders.length);
         length += encodedHeaders.length;
+        if (endsWithId) {
+            varlong(idLength);
+            message.copyId(out, length);
+            length += idLength;
+        }
         if (length + slicesBytes > lengthMax && !(takesAnyFirst && count == 0 && start + slicesBytes == 0)) {
             length = lengthBefore;
             return false;
@@ -240,9 +274,11 @@ public final class BatchEncoder {
         return true;
     }
 
-    private void describe(byte[] encodedProperties, boolean isStillCompressed) {
+    private void describe(byte[] encodedProperties, boolean isStillCompressed, IdHeader id) {
         view.wrap(encodedProperties);
-        if (!isStillCompressed && describePlain(encodedProperties)) {
+        if (!isStillCompressed && id != IdHeader.ENCODED && describePlain(encodedProperties)) {
+            endsWithId = id == IdHeader.APPENDED;
+            encodedHeaders = endsWithId ? ONLY_ID : NO_HEADERS;
             return;
         }
         Map<String, String> properties = MessageProperties.parse(view, 0, encodedProperties.length);
@@ -253,6 +289,13 @@ public final class BatchEncoder {
         addIfAbsent(headers, ExtensionHeaders.TAG, properties.get(PropertyNames.TAGS));
         if (isStillCompressed) {
             headers.add(new BinaryFields.Header(ExtensionHeaders.COMPRESSED, utf8("true")));
+        }
+        boolean needsId = id != IdHeader.NONE
+                && !OrderingKey.isCopyOfKafkaRecord(properties)
+                && headers.stream().noneMatch(header -> header.name().equals(ExtensionHeaders.ID));
+        endsWithId = needsId && id == IdHeader.APPENDED;
+        if (needsId && !endsWithId) {
+            addIfAbsent(headers, ExtensionHeaders.ID, properties.get(PropertyNames.UNIQUE_KEY));
         }
         byte[] key = fields.key();
         keySource = key == null ? encodedProperties : key;
@@ -273,7 +316,6 @@ public final class BatchEncoder {
         keySource = encodedProperties;
         keyLength = NONE;
         isBodyNull = false;
-        encodedHeaders = NO_HEADERS;
         scanner.wrap(view, 0, encodedProperties.length);
         while (scanner.next()) {
             if (scanner.nameIs(PropertyNames.KEYS)) {
@@ -291,10 +333,13 @@ public final class BatchEncoder {
     private byte[] encode(List<BinaryFields.Header> headers) {
         int begin = length;
         reserve(RECORD_OVERHEAD_BYTES);
-        varlong(headers.size());
+        varlong(headers.size() + (endsWithId ? 1L : 0L));
         for (BinaryFields.Header header : headers) {
             bytes(utf8(header.name()));
             bytes(header.value());
+        }
+        if (endsWithId) {
+            bytes(ID_NAME);
         }
         byte[] encoded = Arrays.copyOfRange(out, begin, length);
         length = begin;

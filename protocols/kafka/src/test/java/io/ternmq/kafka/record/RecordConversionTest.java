@@ -18,14 +18,17 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordEncoder;
 import io.ternmq.protocol.message.MessageRecordPlaceholders;
 import io.ternmq.protocol.message.RecordBatchWriter;
+import io.ternmq.protocol.message.SysFlag;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import net.jpountz.lz4.LZ4FrameOutputStream;
@@ -182,10 +185,50 @@ class RecordConversionTest {
                                 .containsExactly(1, 3));
     }
 
+    @Test
+    void anyMessageOfAnotherProtocolHasItsIdAsAHeader() {
+        for (int seed = 0; seed < 300; seed++) {
+            var random = new Random(seed);
+            var encoder = new MessageRecordEncoder();
+            var writer = new RecordBatchWriter();
+            var batches = new ExpandableArrayBuffer();
+            List<String> expected = new ArrayList<>();
+            int end = 0;
+            for (int i = 0; i < 12; i++) {
+                String id = Integer.toString(random.nextInt(1 << random.nextInt(1, 12)), 2);
+                String before = random.nextInt(4) == 0 ? "region\1" + random.nextInt(2) + "\2" : "";
+                String after = random.nextInt(4) == 0 ? "TAGS\1paid\2" : "";
+                boolean hasId = random.nextInt(8) > 0;
+                var fields = new MessageFields()
+                        .clear()
+                        .topic(utf8("orders"))
+                        .bornHost(HOST)
+                        .storeHost(HOST);
+                fields.properties(utf8(before + (hasId ? "UNIQ_KEY\1" + id + "\2" : "") + after));
+                var stored = new UnsafeBuffer(new byte[encoder.encodedLength(fields)]);
+                encoder.encode(fields, stored, 0, stored.capacity());
+                MessageRecordPlaceholders.fill(stored, 0, i, i, 0);
+                batches.checkLimit(end + stored.capacity());
+                end += writer.write(stored, 0, stored.capacity(), batches, end);
+                expected.add(before.replace('\1', '=').replace('\2', ';')
+                        + (after.isEmpty() ? "" : "tern-tag=paid;")
+                        + (hasId ? "tern-id=" + id + ";" : ""));
+            }
+
+            assertThat(MemoryRecords.readableRecords(fetched(batches, end)).records())
+                    .as("seed %d", seed)
+                    .map(record -> Stream.of(record.headers())
+                            .map(header -> header.key() + "=" + new String(header.value(), UTF_8) + ";")
+                            .collect(Collectors.joining()))
+                    .isEqualTo(expected);
+        }
+    }
+
     private static DecompressedBatch storedWhole(ProducedBatch produced) {
         var fields =
                 new MessageFields().clear().topic(utf8("orders")).bornHost(HOST).storeHost(HOST);
         produced.whole(fields);
+        fields.sysFlag(SysFlag.ORDERED_BY_KEY);
         var encoder = new MessageRecordEncoder();
         var stored = new UnsafeBuffer(new byte[encoder.encodedLength(fields)]);
         return new DecompressedBatch(new MessageRecord().wrap(stored, 0, encoder.encode(fields, stored, 0)));
@@ -235,7 +278,11 @@ class RecordConversionTest {
         for (int i = 0; i < produced.count(); i++) {
             var fields = new MessageFields().clear();
             produced.next(fields);
-            fields.topic(utf8("orders")).bornHost(HOST).storeHost(HOST).region(true);
+            fields.topic(utf8("orders"))
+                    .bornHost(HOST)
+                    .storeHost(HOST)
+                    .region(true)
+                    .sysFlag(SysFlag.ORDERED_BY_KEY);
             byte[] stored = new byte[encoder.encodedLength(fields)];
             encoder.encode(fields, new UnsafeBuffer(stored), 0, stored.length);
             MessageRecordPlaceholders.fill(new UnsafeBuffer(stored), 0, i, i, 0);
@@ -245,6 +292,10 @@ class RecordConversionTest {
             batches.checkLimit(end + stored.length);
             end += writer.write(new UnsafeBuffer(stored), 0, stored.length, batches, end);
         }
+        return fetched(batches, end);
+    }
+
+    private static ByteBuffer fetched(ExpandableArrayBuffer batches, int end) {
         var fetched = new BatchEncoder(0, false);
         var messages = new BatchedRecords(Arrays.copyOf(batches.byteArray(), end));
         for (int offset = 0; messages.next(); offset++) {

@@ -191,7 +191,7 @@ class MqttBackEndTest {
                 .header("MQTT_USER", null)
                 .header("trace", new byte[] {-1}));
 
-        assertThat(headerNames()).containsExactly("trace");
+        assertThat(headerNames()).containsExactlyInAnyOrder("trace", "tern-id");
     }
 
     private Sender sender(Protocol protocol) throws Exception {

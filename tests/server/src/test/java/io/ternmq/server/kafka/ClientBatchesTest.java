@@ -40,6 +40,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -316,7 +318,8 @@ class ClientBatchesTest {
             consumer.assign(List.of(new TopicPartition(topic, 0)));
             repeatUntil(() -> {
                 consumer.poll(POLL)
-                        .forEach(r -> all.add(Arrays.toString(r.key()) + Arrays.toString(r.value()) + r.headers()));
+                        .forEach(r -> all.add(
+                                Arrays.toString(r.key()) + Arrays.toString(r.value()) + withoutId(r.headers())));
                 return all.size() >= 2 * COUNT;
             });
         }
@@ -342,5 +345,12 @@ class ClientBatchesTest {
                         .position())
                 .toList();
         return positions.get(1) - positions.get(0) == 1;
+    }
+
+    /** Only a message that is stored singly has this header. */
+    private static List<Header> withoutId(Headers headers) {
+        return Arrays.stream(headers.toArray())
+                .filter(header -> !header.key().equals("tern-id"))
+                .toList();
     }
 }

@@ -221,7 +221,7 @@ class MovedRecordsTest {
         reschedule(to.url(), topic, Duration.ofMillis(200));
 
         await().atMost(PATIENCE).until(() -> read(to, topic).size() == sent.size());
-        assertThat(read(to, topic)).containsExactlyInAnyOrderElementsOf(sent);
+        assertThat(withoutIds(read(to, topic))).containsExactlyInAnyOrderElementsOf(sent);
     }
 
     private static void reschedule(String address, String topic, Duration delay) {
@@ -304,7 +304,7 @@ class MovedRecordsTest {
                 mq.send(received.isBodyNull() ? message.nullBody() : message);
             }
         }
-        assertThat(read(server, to))
+        assertThat(withoutIds(read(server, to)))
                 .usingRecursiveFieldByFieldElementComparatorIgnoringFields("timestamp")
                 .containsExactlyInAnyOrderElementsOf(sent);
     }
@@ -392,5 +392,19 @@ class MovedRecordsTest {
         }
         read.sort(Comparator.comparingInt(Fields::partition));
         return read;
+    }
+
+    /** What TernMQ's client has sent again has a header with its id. */
+    private static List<Fields> withoutIds(List<Fields> records) {
+        return records.stream()
+                .map(each -> new Fields(
+                        each.partition,
+                        each.key,
+                        each.value,
+                        each.timestamp,
+                        each.headers.stream()
+                                .filter(header -> !header.startsWith("tern-id="))
+                                .toList()))
+                .toList();
     }
 }
