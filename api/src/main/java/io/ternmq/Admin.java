@@ -1,5 +1,6 @@
 package io.ternmq;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -154,6 +155,39 @@ public interface Admin {
      */
     default GroupSettings configureGroup(String name, UnaryOperator<GroupSettings> change) {
         throw unsupported("configureGroup");
+    }
+
+    /**
+     * Pauses a group until {@link #resumeGroup} is called. Once this method has returned, no member gets a new message,
+     * in any process or protocol. Members wait, and can settle the messages that they already have. On a database, it
+     * blocks for up to two heartbeats of the group's other processes.
+     *
+     * @param name the group name
+     * @throws InvalidRequestException if the group does not exist
+     * @throws TernMQException if a shard or process has not confirmed the pause; it is stored, and safe to repeat
+     */
+    default void pauseGroup(String name) {
+        throw unsupported("pauseGroup");
+    }
+
+    /**
+     * Like {@link #pauseGroup(String)}, but the group resumes by itself. Replaces the end of an earlier pause.
+     *
+     * @param name the group name
+     * @param duration 1 ms to 365 days
+     */
+    default void pauseGroup(String name, Duration duration) {
+        throw unsupported("pauseGroup");
+    }
+
+    /**
+     * Ends a group's pause, if it has one. Its members go on by themselves.
+     *
+     * @param name the group name
+     * @throws InvalidRequestException if the group does not exist
+     */
+    default void resumeGroup(String name) {
+        throw unsupported("resumeGroup");
     }
 
     /**

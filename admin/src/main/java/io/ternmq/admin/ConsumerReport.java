@@ -17,6 +17,14 @@ public record ConsumerReport(
         List<Held> partitions,
         List<Pace> topics,
         @Nullable String threads) {
+    /** Begins the names of the settings that a consumer of the Java API reports. */
+    public static final String OWN = "ternmq.";
+
+    /** Returns the report of a consumer of which only the settings are known. */
+    public static ConsumerReport of(Map<String, String> settings) {
+        return new ConsumerReport(settings, List.of(), List.of(), List.of(), null);
+    }
+
     /** @param filter tags or an SQL expression; * matches everything */
     public record Wanted(@Name String topic, String filter) {}
 

@@ -23,6 +23,23 @@ public interface GroupAdmin {
     @Requires(Role.APPLICATION)
     GroupView put(@Name(Name.Of.GROUP) String name, Change change);
 
+    /**
+     * Pauses a group. Once this has returned, no member gets a new message. Members stay connected, and can settle the
+     * messages that they hold. Replaces the end of an earlier pause.
+     *
+     * @param durationMs after which the group resumes by itself, at most a year; null to wait for {@link #resume}
+     */
+    @Audited(
+            value = "group pause",
+            parameters = {"subject", "duration ms"})
+    @Requires(Role.APPLICATION)
+    GroupView pause(@Name(Name.Of.GROUP) String name, @Nullable Long durationMs);
+
+    /** Ends a group's pause, if it has one. */
+    @Audited("group resume")
+    @Requires(Role.APPLICATION)
+    GroupView resume(@Name(Name.Of.GROUP) String name);
+
     /** Deletes a group and its offsets, but not its dead letters, and returns its last state. */
     @Audited("group delete")
     @Requires(Role.APPLICATION)

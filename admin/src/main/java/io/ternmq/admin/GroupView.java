@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param lagSeconds the age of the oldest waiting message; 0 if there is none
  * @param givenPerSecond the delivery rate over the last minute
  * @param deadLetters the number of dead letters, including redriven ones
+ * @param consumeEnabled false while the group is paused
  * @param retriesMax the number of redeliveries before a message is dead-lettered
  * @param retryDelays the delay before each retry, in ISO 8601; the last one applies to all later retries
  * @param kafka null unless a Kafka client has joined the group

@@ -174,7 +174,7 @@ public interface OffsetAdmin {
     enum LeaseState {
         /** A consumer is processing it. */
         HELD,
-        /** Handling the message failed, or its lease was extended. The message is redelivered later. */
+        /** Handling the message failed. The message is redelivered later. */
         DELAYED,
         /** Available for redelivery. */
         READY,
@@ -188,7 +188,8 @@ public interface OffsetAdmin {
     /**
      * A delivered but unacknowledged message.
      *
-     * @param since the time of the last delivery; null if that was before a restart
+     * @param since the time of the last delivery, which extending the lease does not change; null if that was before a
+     *     restart, and in a database
      * @param until when it becomes visible again, while it is held or delayed
      * @param holder host and port of the last consumer; null if the delivery was before a restart
      */

@@ -4,9 +4,9 @@ import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AlertMetric;
 import io.ternmq.admin.DeadLetterAdmin;
+import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.HealthProblem.AffectedMessages;
-import io.ternmq.admin.Merges;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.OffsetAdmin;
@@ -53,7 +53,25 @@ public final class GroupRules {
 
     /** Checks only the wanted groups, and no transactions. */
     public static List<HealthProblem> check(Map<String, GroupLag> lags, AdminAreas shard, Predicate<String> isWanted) {
-        return cut(Merges.concat(lagging(lags, shard.offsets(), isWanted), deadLetters(shard.deadLetters(), isWanted)));
+        List<HealthProblem> problems = new ArrayList<>(paused(lags, shard.groups(), isWanted));
+        problems.addAll(lagging(lags, shard.offsets(), isWanted));
+        problems.addAll(deadLetters(shard.deadLetters(), isWanted));
+        return cut(problems);
+    }
+
+    private static List<HealthProblem> paused(
+            Map<String, GroupLag> lags, GroupAdmin groups, Predicate<String> isWanted) {
+        return groups.allSettings().stream()
+                .filter(group -> !group.consumeEnabled() && isWanted.test(group.name()))
+                .map(group -> {
+                    GroupLag lag = lags.get(group.name());
+                    return problem(
+                            ProblemKind.GROUP_PAUSED,
+                            lag == null
+                                    ? new AffectedMessages(group.name(), null, 0, 0, null, null)
+                                    : waiting(group.name(), lag.topic(), lag));
+                })
+                .toList();
     }
 
     /**
@@ -233,6 +251,7 @@ public final class GroupRules {
         String lag = group + " lags by " + count(waiting, "message") + ", the oldest of them in " + waiting.topic()
                 + " for " + waiting.seconds() + " s";
         String detail = switch (kind) {
+            case GROUP_PAUSED -> group + " is paused, with " + count(waiting, "message") + " waiting";
             case NO_CONSUMER -> lag + ", and has no consumer";
             case BLOCKED_KEY ->
                 group + " has " + count(waiting, "message") + " of " + waiting.topic()

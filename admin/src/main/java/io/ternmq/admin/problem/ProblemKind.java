@@ -239,6 +239,11 @@ public enum ProblemKind {
             "groups",
             "messages are processed late",
             "add consumers, or find the slow partition with 'tern group describe'"),
+    GROUP_PAUSED(
+            Weight.WARNING,
+            "groups",
+            "its consumers get no messages",
+            "run 'tern group resume GROUP' when it may go on"),
     BLOCKED_KEY(
             Weight.WARNING,
             "groups",

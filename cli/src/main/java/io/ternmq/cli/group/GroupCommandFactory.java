@@ -17,6 +17,8 @@ public final class GroupCommandFactory {
         commands.put("create", () -> new CommandLine(new GroupCreateCommand(context)));
         commands.put("set", () -> new CommandLine(new GroupSetCommand(context)));
         commands.put("describe", () -> new CommandLine(new GroupDescribeCommand(context)));
+        commands.put("pause", () -> new CommandLine(new GroupPauseCommand(context)));
+        commands.put("resume", () -> new CommandLine(new GroupResumeCommand(context)));
         commands.put("blocked", () -> new CommandLine(new GroupBlockedCommand(context)));
         commands.put("keys", () -> new CommandLine(new GroupKeysCommand(context)));
         commands.put("set-key", () -> new CommandLine(new GroupSetKeyCommand(context)));

@@ -3,9 +3,13 @@ package io.ternmq.cli.group;
 import io.ternmq.admin.Capability;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.MemberView;
+import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.admin.OffsetAdmin.Given;
+import io.ternmq.admin.Page;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.cli.argument.NameArguments;
+import io.ternmq.cli.argument.TimeArgument;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.Lookups;
 import io.ternmq.cli.command.QueueCommand;
@@ -14,10 +18,13 @@ import io.ternmq.cli.terminal.Fields;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.client.json.JsonText;
 import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -26,11 +33,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "describe",
         description = {
-            "Shows a group's members, and its committed offset and lag in each partition.",
-            "With --json it prints an object: group, members (objects: clientId, address, language, "
-                    + "version), queues (objects: topic, partition, broker, queue, end, offset, lag, and reader if members "
-                    + "own partitions), settings (an object,"
-                    + " named like the options of 'tern group set').",
+            "Shows a group's members with the settings that they have chosen, its committed offset and lag in each "
+                    + "partition, and the message that has been held longest.",
+            "With --json it prints an object: group, lagSeconds, members (objects: clientId, address, language, "
+                    + "version), queues (objects: topic, partition, broker, queue, end, offset, lag, lagSeconds, and "
+                    + "reader if members own partitions), settings (an object, named like the options of "
+                    + "'tern group set'), consumerSettings (objects: members, settings), oldestHeld (an object: topic, "
+                    + "partition, offset, attempts, holder, since; only if there is one).",
             "The lag excludes expired messages."
         },
         footer = "  tern group describe billing")
@@ -53,15 +62,30 @@ final class GroupDescribeCommand extends QueueCommand {
             Map<String, Object> settings = GroupOptions.fields(admin, group);
             boolean knowsClients = admin.capabilities().contains(Capability.MEMBERS);
             Listing table = table(members, knowsClients);
+            Map<Map<String, String>, Integer> chosen = ConsumerSettings.count(admin, group, members);
+            Optional<Given> held = oldestHeld(admin);
             PrintWriter out = context.out();
             if (common.json()) {
                 Map<String, Object> json =
                         Fields.of("group", group, "members", table.objects(), "queues", queues.objects());
                 json.put("settings", settings);
+                json.put("lagSeconds", view.lagSeconds());
+                json.put(
+                        "consumerSettings",
+                        chosen.entrySet().stream()
+                                .map(each -> Fields.of("members", each.getValue(), "settings", each.getKey()))
+                                .toList());
+                held.ifPresent(lease -> json.put("oldestHeld", fields(lease)));
                 out.println(JsonText.line(json));
                 return ExitStatus.OK;
             }
             out.println("group " + group + ": " + members.size() + " members, lag " + view.lagMessages());
+            if (view.lagSeconds() > 0) {
+                out.println("the oldest message has waited for " + age(view.lagSeconds()));
+            }
+            if (!view.consumeEnabled()) {
+                out.println(GroupPauseCommand.describe(view, context.clock().time()));
+            }
             if (!knowsClients) {
                 members.forEach(member -> out.println("member " + member.clientId()));
             } else if (!members.isEmpty()) {
@@ -70,9 +94,47 @@ final class GroupDescribeCommand extends QueueCommand {
             if (queues.size() > 0) {
                 queues.print(false, out);
             }
+            held.ifPresent(lease -> out.println(text(lease)));
+            chosen.forEach((own, count) -> out.println("settings of " + count
+                    + (count == 1 ? " consumer: " : " consumers: ") + ConsumerSettings.text(own)));
             printSettings(out, settings);
             return ExitStatus.OK;
         });
+    }
+
+    private Optional<Given> oldestHeld(ServerAdmin admin) {
+        return Lookups.ifPermitted(() -> admin.offsets().inFlight(group, Page.LIMIT_MAX), List.<Given>of()).stream()
+                .filter(lease -> lease.standing() == OffsetAdmin.LeaseState.HELD)
+                .findFirst();
+    }
+
+    private static Map<String, Object> fields(Given lease) {
+        Map<String, Object> fields = Fields.of("topic", lease.topic(), "partition", NumberedPartition.numberOf(lease));
+        fields.put("offset", lease.offset());
+        fields.put("attempts", lease.attempts());
+        if (lease.holder() != null) {
+            fields.put("holder", lease.holder());
+        }
+        if (lease.since() != null) {
+            fields.put("since", lease.since().toString());
+        }
+        return fields;
+    }
+
+    private String text(Given lease) {
+        Instant since = lease.since();
+        return "oldest held message: offset " + lease.offset() + " in partition " + NumberedPartition.numberOf(lease)
+                + " of " + lease.topic() + ", attempt " + lease.attempts()
+                + (lease.holder() == null ? "" : ", by " + lease.holder())
+                + (since == null
+                        ? ""
+                        : ", since "
+                                + TimeArgument.describe(
+                                        since.toEpochMilli(), context.clock().time()));
+    }
+
+    private static String age(long seconds) {
+        return TimeArgument.length(Duration.ofSeconds(seconds));
     }
 
     private static Listing table(List<MemberView> members, boolean knowsClients) {
@@ -87,7 +149,11 @@ final class GroupDescribeCommand extends QueueCommand {
     }
 
     private Listing queues(ServerAdmin admin, GroupView view) {
-        var table = new Listing("topic", "partition", "broker", "queue", "end", "offset", "lag", "reader");
+        var table = new Listing("topic", "partition", "broker", "queue", "end", "offset", "lag", "lagSeconds", "reader")
+                .titled("lagSeconds", "AGE");
+        if (view.lagMessages() == 0 && !common.json()) {
+            table.omit("lagSeconds");
+        }
         if (view.topics().stream()
                 .flatMap(topic -> Stream.ofNullable(topic.partitions()).flatMap(List::stream))
                 .allMatch(queue -> queue.reader() == null)) {
@@ -106,6 +172,7 @@ final class GroupDescribeCommand extends QueueCommand {
                         queue.endOffset(),
                         offset,
                         queue.lagMessages(),
+                        common.json() ? queue.lagSeconds() : queue.lagMessages() == 0 ? "" : age(queue.lagSeconds()),
                         Objects.requireNonNullElse(queue.reader(), ""));
             }
         }

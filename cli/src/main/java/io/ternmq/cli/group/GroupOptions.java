@@ -76,7 +76,7 @@ final class GroupOptions {
             description = "maximum bytes per second for each member; 0: no limit")
     private @Nullable String clientByteRate;
 
-    @Option(names = "--consuming", paramLabel = "on|off", description = "off pauses delivery to the group")
+    @Option(names = "--consuming", paramLabel = "on|off", description = "the same as 'tern group resume' and 'pause'")
     private @Nullable String consuming;
 
     @Option(

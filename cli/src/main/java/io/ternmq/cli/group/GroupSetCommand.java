@@ -20,7 +20,6 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "  tern group set billing --retries 3 --retry-delays 1s..10m",
-            "  tern group set billing --consuming off",
             "  tern group set render --fair-by tenant --concurrency-per-key 4"
         })
 final class GroupSetCommand extends QueueCommand {

@@ -43,6 +43,10 @@ final class ClassicGroup implements GroupMachine, ClassicRequests {
     private String leader;
     private long phaseDeadlineMs = NO_DEADLINE;
     private long initialDelayMs;
+    private boolean isPaused;
+
+    /** Whether the members have got no partitions, instead of those that their leader has assigned. */
+    private boolean isWithheld;
 
     /** Until when the first rebalance of an empty group waits for further members. */
     private long initialDeadlineMs = NO_DEADLINE;
@@ -99,6 +103,8 @@ final class ClassicGroup implements GroupMachine, ClassicRequests {
         this.leader = state.leader();
         this.phase = state.phase();
         members.forEach(member -> sessions.put(member.identity().id(), new Session(member, nowMs)));
+        isWithheld = !members.isEmpty()
+                && members.stream().allMatch(member -> member.share().isWithheld());
         // A restore removes the members, whatever the phase.
         enter(members.isEmpty() ? Phase.EMPTY : state.phase(), nowMs);
     }
@@ -106,6 +112,21 @@ final class ClassicGroup implements GroupMachine, ClassicRequests {
     /** Sets how long the first rebalance waits after each new member, within the first member's rebalance timeout. */
     void setInitialDelay(long delayMs) {
         initialDelayMs = delayMs;
+    }
+
+    @Override
+    public void setPaused(boolean paused, long nowMs) {
+        isPaused = paused;
+        if (phase == Phase.STABLE && isWithheld != mustWithhold()) {
+            rebalance(nowMs);
+        }
+    }
+
+    /** Members such as those of Kafka Streams depend on their own assignor. They keep their partitions. */
+    private boolean mustWithhold() {
+        return isPaused
+                && sessions.values().stream()
+                        .allMatch(session -> GroupConversion.isPlainConsumer(protocolType, session.member));
     }
 
     @Override
@@ -332,6 +353,10 @@ final class ClassicGroup implements GroupMachine, ClassicRequests {
             enter(Phase.STABLE, nowMs);
             for (Session each : sessions.values()) {
                 each.member = each.member.with(request.shares().getOrDefault(each.id(), Share.NONE));
+            }
+            isWithheld = mustWithhold();
+            for (Session each : sessions.values()) {
+                each.member = isWithheld ? each.member.with(Share.withheld(each.member)) : each.member;
                 completeSync(each, nowMs);
             }
         }

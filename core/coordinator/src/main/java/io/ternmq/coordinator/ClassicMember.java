@@ -5,6 +5,7 @@ import io.ternmq.shard.record.RecordOutput;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -35,11 +36,22 @@ public record ClassicMember(
      * What the leader has assigned to a member.
      *
      * @param assignment opaque to the coordinator
-     * @param partitions what the assignment of a consumer says, by topic; only for display
+     * @param partitions what the assignment of a consumer says, by topic
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Share(byte[] assignment, Map<String, List<Integer>> partitions) {
         static final Share NONE = new Share(new byte[0], Map.of());
+
+        private static final byte[] NO_PARTITIONS = ConsumerFormat.assignment(Set.of());
+
+        /** Assigns nothing. A cooperative member counts as the owner of its partitions until it joins again. */
+        static Share withheld(ClassicMember member) {
+            return new Share(NO_PARTITIONS, ConsumerFormat.owned(member));
+        }
+
+        boolean isWithheld() {
+            return Arrays.equals(assignment, NO_PARTITIONS);
+        }
     }
 
     static ClassicMember of(MemberIdentity identity, GroupRequest.JoinClassic join, Share share) {

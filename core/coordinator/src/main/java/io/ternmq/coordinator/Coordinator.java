@@ -107,7 +107,7 @@ public final class Coordinator implements AutoCloseable {
         scheduleTick();
     }
 
-    /** Throws unless the client may join the group and the group may consume. Auto-creates the group. */
+    /** Throws unless the client may join the group. Auto-creates the group. */
     void admit(Client client, String group) {
         client.principal().requireReceive(group);
         GroupConfig unused = rules.group(client::owner, group);
@@ -295,6 +295,7 @@ public final class Coordinator implements AutoCloseable {
                 assigning.remove(name);
             }
             try {
+                group.followPause(decision);
                 apply(group, decision.nowMs());
                 int handedOutMax = handOut(group, decision.nowMs());
                 if (!group.machine().members().isEmpty()) {

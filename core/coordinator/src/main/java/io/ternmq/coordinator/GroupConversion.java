@@ -42,11 +42,22 @@ final class GroupConversion {
         return new IncrementalGroup(state, members, topics, nowMs);
     }
 
+    /** Returns whether the coordinator can replace the member's assignment. */
+    static boolean isPlainConsumer(String protocolType, ClassicMember member) {
+        if (!protocolType.equals(GroupState.CONSUMER) || member.supports(STREAMS_ASSIGNOR)) {
+            return false;
+        }
+        try {
+            var unused = ConsumerFormat.owned(member);
+            return !ConsumerFormat.hasUserData(member.share().assignment());
+        } catch (GroupException unknownFormat) {
+            return false;
+        }
+    }
+
     /** Throws if the member depends on its own assignor, which the coordinator's would replace. */
     static void requirePlainConsumer(String protocolType, ClassicMember member) {
-        if (!protocolType.equals(GroupState.CONSUMER)
-                || member.supports(STREAMS_ASSIGNOR)
-                || ConsumerFormat.hasUserData(member.share().assignment())) {
+        if (!isPlainConsumer(protocolType, member)) {
             throw new GroupException(
                     GroupError.INCONSISTENT_GROUP_PROTOCOL,
                     "protocols: "

@@ -51,6 +51,7 @@ final class IncrementalGroup implements GroupMachine {
     private int epoch;
     private String assignor;
     private long topicsVersion = UNKNOWN_VERSION;
+    private boolean isPaused;
 
     // The version of the assignment that the changes so far call for, and of the one that the members have.
     private long dueVersion;
@@ -334,6 +335,14 @@ final class IncrementalGroup implements GroupMachine {
         }
     }
 
+    @Override
+    public void setPaused(boolean paused, long nowMs) {
+        if (paused != isPaused) {
+            isPaused = paused;
+            outdateAssignment();
+        }
+    }
+
     private void outdateAssignment() {
         topicsVersion = topics.version();
         dueVersion++;
@@ -365,7 +374,8 @@ final class IncrementalGroup implements GroupMachine {
         boolean hasChanged = membersVersion > assignedVersion;
         for (Session session : sessions.values()) {
             IncrementalMember member = session.member;
-            Set<AssignedPartition> target = result.targets().getOrDefault(AssignmentTask.placeOf(member), Set.of());
+            Set<AssignedPartition> target =
+                    isPaused ? Set.of() : result.targets().getOrDefault(AssignmentTask.placeOf(member), Set.of());
             if (!member.target().equals(target)) {
                 session.member = member.withTarget(target);
                 hasChanged = true;

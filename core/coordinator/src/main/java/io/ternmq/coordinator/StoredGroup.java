@@ -9,6 +9,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateTable;
+import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.command.Decision;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,6 +43,7 @@ final class StoredGroup {
     private long rowBytes;
     private GroupMachine machine;
     private boolean exists;
+    private boolean isPaused;
     private boolean isRequested;
     private boolean hasUnstoredTargets;
 
@@ -79,6 +81,12 @@ final class StoredGroup {
         return Objects.equals(groupRow, decision.state().table().get(CoordinatedMembers.GROUP_STATE.key(name)));
     }
 
+    void followPause(Decision decision) {
+        GroupConfig config = decision.state().groups().get(name);
+        isPaused = config != null && config.isPaused(decision.nowMs());
+        machine.setPaused(isPaused, decision.nowMs());
+    }
+
     /** Notes that a client which is no member commits or tries to join. */
     void markUsed() {
         isRequested = true;
@@ -106,6 +114,7 @@ final class StoredGroup {
         requireCreated();
         if (machine instanceof IncrementalGroup && machine.size() == 0) {
             machine = new ClassicGroup(machine.state(), List.of(), nowMs);
+            machine.setPaused(isPaused, nowMs);
         }
         if (machine instanceof ClassicGroup classic) {
             classic.setInitialDelay(initialDelayMs);
@@ -131,6 +140,7 @@ final class StoredGroup {
                     "the group '" + name + "' has members with group.protocol="
                             + machine.state().type().label() + "; stop them first: " + obstacle.getMessage());
         }
+        converted.setPaused(isPaused, nowMs);
         String memberId = join.apply(converted);
         classic.abort(GroupException.rebalancing());
         machine = converted;

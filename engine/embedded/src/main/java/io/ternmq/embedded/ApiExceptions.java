@@ -6,7 +6,6 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
-import io.ternmq.engine.GroupDisabledException;
 import io.ternmq.engine.ListTooLargeException;
 import io.ternmq.engine.StaleRouteException;
 import io.ternmq.protocol.request.ErrorCode;
@@ -40,10 +39,7 @@ final class ApiExceptions {
                 ListTooLargeException.isMeantBy(detail)
                         ? new ListTooLargeException(detail)
                         : new InvalidRequestException(detail);
-            case NOT_PERMITTED ->
-                GroupDisabledException.isMeantBy(detail)
-                        ? new GroupDisabledException(detail)
-                        : new InvalidRequestException(detail);
+            case NOT_PERMITTED -> new InvalidRequestException(detail);
             case BUSY -> new BusyException(detail);
             case STALE_ROUTE -> new StaleRouteException(detail);
             case DISK_FULL, READ_ONLY, OVER_QUOTA, FAILED -> new UnavailableException(detail);

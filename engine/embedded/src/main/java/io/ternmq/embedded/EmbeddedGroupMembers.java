@@ -40,7 +40,15 @@ final class EmbeddedGroupMembers {
             Set<String> topics = member.options().topics().keySet();
             boolean isByOffset = member.options().mode() != MemberOptions.Mode.LEASED;
             listed.seen(
-                    new Pollers.Poller(group, member.name(), "this process", "java", topics, isByOffset), LISTED_MS);
+                    new Pollers.Poller(
+                            group,
+                            member.name(),
+                            "this process",
+                            "java",
+                            topics,
+                            isByOffset,
+                            member.options().settings()),
+                    LISTED_MS);
         }
         others.forEach(Runnable::run);
     }

@@ -202,7 +202,13 @@ public final class JdbcEngine implements Engine {
                 databaseClock,
                 clock);
         this.offsetReads = new OffsetReads(
-                settings.role() != JdbcSettings.Role.APPLICATION, reading, log, tail, topics, this::schedule);
+                settings.role() != JdbcSettings.Role.APPLICATION,
+                reading,
+                log,
+                tail,
+                topics,
+                this::schedule,
+                databaseClock);
         this.requests = new JdbcRequestReply(topics, reading, log, tail, appender, this::schedule, process.hashCode());
         this.consumers = new JdbcConsumers(
                 new JdbcConsumers.Dependencies(

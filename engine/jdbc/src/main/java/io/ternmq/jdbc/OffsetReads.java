@@ -13,6 +13,7 @@ import io.ternmq.jdbc.read.LogPoller;
 import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.read.LogValidator;
 import io.ternmq.jdbc.read.ReadHistory;
+import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcPartition;
@@ -46,6 +47,7 @@ final class OffsetReads implements AutoCloseable {
     private final JdbcTopics topics;
     private final LogValidator validator;
     private final Scheduler scheduler;
+    private final DatabaseClock clock;
     private final Set<PendingRead> waiting = ConcurrentHashMap.newKeySet();
 
     /** @param isTool whether a read without a group also returns dead letters that were retried for a specific group */
@@ -55,7 +57,8 @@ final class OffsetReads implements AutoCloseable {
             LogTableReader log,
             LogPoller tail,
             JdbcTopics topics,
-            Scheduler scheduler) {
+            Scheduler scheduler,
+            DatabaseClock clock) {
         this.isTool = isTool;
         this.session = session;
         this.log = log;
@@ -63,6 +66,7 @@ final class OffsetReads implements AutoCloseable {
         this.topics = topics;
         this.validator = new LogValidator(log, topics);
         this.scheduler = scheduler;
+        this.clock = clock;
     }
 
     /** @param group the id of the reading group; 0 for none */
@@ -96,6 +100,10 @@ final class OffsetReads implements AutoCloseable {
             this.history = request.history() instanceof ReadHistory known ? known : ReadHistory.NONE;
         }
 
+        private boolean isPaused() {
+            return topics.isPaused(request.group(), clock.nowMs());
+        }
+
         private JdbcPartition part() {
             return topics.part(request.partition());
         }
@@ -107,11 +115,11 @@ final class OffsetReads implements AutoCloseable {
 
         boolean readNow(Connection connection) throws SQLException {
             topics.refresh(connection, request.partition().topic());
-            if (topics.isPaused(request.group())) {
+            if (isPaused()) {
                 // a reader without a group has no heartbeat that would refresh the group
                 topics.refreshGroup(connection, request.group());
             }
-            if (topics.isPaused(request.group())) {
+            if (isPaused()) {
                 return false;
             }
             validate(connection);
@@ -199,7 +207,7 @@ final class OffsetReads implements AutoCloseable {
         @Override
         public @Nullable FetchRange nextRange() {
             try {
-                return result.isDone() || topics.isPaused(request.group()) ? null : next();
+                return result.isDone() || isPaused() ? null : next();
             } catch (TernMQException e) { // the topic was deleted
                 result.completeExceptionally(e);
                 return null;
@@ -208,6 +216,9 @@ final class OffsetReads implements AutoCloseable {
 
         @Override
         public void onRows(FetchRange range, List<MessageRow> rows) {
+            if (isPaused()) { // since the query began
+                return;
+            }
             collect(range.part(), rows);
             if (!messages.isEmpty()) {
                 result.complete(response());

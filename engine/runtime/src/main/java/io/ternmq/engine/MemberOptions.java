@@ -3,6 +3,7 @@ package io.ternmq.engine;
 import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.StartAt;
+import io.ternmq.admin.ConsumerReport;
 import io.ternmq.protocol.receive.Ordering;
 import java.util.Map;
 import java.util.Optional;
@@ -15,12 +16,30 @@ import java.util.Set;
  * @param ordering which leased messages are delivered one at a time
  * @param lane the canary lane to consume
  * @param start the start position of a new group
+ * @param settings what the consumer has chosen, in words for operators; names begin with {@link ConsumerReport#OWN}
  */
 public record MemberOptions(
-        String group, Mode mode, Map<String, Filter> topics, Ordering ordering, Optional<String> lane, StartAt start) {
+        String group,
+        Mode mode,
+        Map<String, Filter> topics,
+        Ordering ordering,
+        Optional<String> lane,
+        StartAt start,
+        Map<String, String> settings) {
 
     public MemberOptions {
         topics = Map.copyOf(topics);
+        settings = Map.copyOf(settings);
+    }
+
+    public MemberOptions(
+            String group,
+            Mode mode,
+            Map<String, Filter> topics,
+            Ordering ordering,
+            Optional<String> lane,
+            StartAt start) {
+        this(group, mode, topics, ordering, lane, start, Map.of());
     }
 
     /**

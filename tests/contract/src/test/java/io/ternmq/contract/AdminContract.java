@@ -11,6 +11,7 @@ import io.ternmq.DeadLetterQueue;
 import io.ternmq.DelayedQueue;
 import io.ternmq.GroupDescription;
 import io.ternmq.GroupTrace;
+import io.ternmq.Health;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Lag;
 import io.ternmq.Message;
@@ -24,10 +25,13 @@ import io.ternmq.Schedule;
 import io.ternmq.ScheduleStatus;
 import io.ternmq.Schedules;
 import io.ternmq.SendReceipt;
+import io.ternmq.StartAt;
 import io.ternmq.Subscription;
 import io.ternmq.TernMQException;
 import io.ternmq.TopicMessages;
 import io.ternmq.TopicSettings;
+import io.ternmq.admin.MemberAdmin;
+import io.ternmq.runtime.EngineMQ;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -50,6 +54,63 @@ abstract class AdminContract extends TopicContract {
 
     AdminContract() {
         super(1);
+    }
+
+    @Test
+    @SuppressWarnings("try") // the subscriptions are only closed
+    void aPauseHoldsForWaitingConsumersUntilItEnds() {
+        Admin admin = mq.admin();
+        String everyone = group + "-all";
+        List<String> handled = new CopyOnWriteArrayList<>();
+        try (Subscription unusedByLease = mq.consumer(group)
+                        .on(topic, message -> handled.add("by lease"))
+                        .start();
+                Subscription unusedByOffset = mq.consumer(everyone)
+                        .broadcast()
+                        .startAt(StartAt.EARLIEST)
+                        .on(topic, message -> handled.add("by offset"))
+                        .start()) {
+            mq.send(Message.to(topic).body("before"));
+            await().until(() -> handled.size() == 2);
+
+            admin.pauseGroup(group);
+            admin.pauseGroup(everyone, Duration.ofHours(1));
+            mq.send(Message.to(topic).body("during"));
+
+            assertThat(admin.problems())
+                    .filteredOn(problem -> problem.kind().equals("group-paused"))
+                    .extracting(Health.Problem::subject)
+                    .contains(group, everyone);
+            Waits.observe(Waits.BRIEFLY.multipliedBy(5));
+            assertThat(handled).hasSize(2);
+
+            admin.resumeGroup(group);
+            admin.pauseGroup(everyone, Duration.ofMillis(200));
+            await().until(() -> handled.size() == 4);
+            assertThat(admin.group(everyone).orElseThrow().settings())
+                    .isEqualTo(admin.group(group).orElseThrow().settings());
+        }
+        assertThatThrownBy(() -> admin.pauseGroup("nobody")).isInstanceOf(InvalidRequestException.class);
+        assertThatThrownBy(() -> admin.pauseGroup(group, Duration.ofDays(366))).hasMessageContaining("duration");
+    }
+
+    @Test
+    @SuppressWarnings("try") // the subscriptions are only closed
+    void aConsumerReportsTheSettingsThatItHasChosen() {
+        try (Subscription unused = mq.consumer(group)
+                .concurrency(3)
+                .retry(Retry.every(Duration.ofSeconds(5)).attempts(4))
+                .on(topic, message -> {})
+                .start()) {
+            MemberAdmin members = EngineMQ.engineOf(shared).serverAdmin().members();
+            await().ignoreExceptions()
+                    .untilAsserted(() -> assertThat(members.describe(
+                                            group, members.ofGroup(group).get(0).clientId(), false)
+                                    .settings())
+                            .containsEntry("ternmq.concurrency", "3")
+                            .containsEntry("ternmq.retries", "3")
+                            .containsEntry("ternmq.retry-delays", "5s"));
+        }
     }
 
     @Test

@@ -577,6 +577,25 @@ class ServerAdminTest {
     }
 
     @OnEachEngine
+    void extendingALeaseChangesNeitherItsAgeNorItsStanding(Setup setup) {
+        open(setup, 1);
+        send("hangs");
+        Lease lease = receive(group);
+        eventually(() -> assertThat(admin.offsets().inFlight(group, 1)).hasSize(1));
+        OffsetAdmin.Given before = admin.offsets().inFlight(group, 1).get(0);
+
+        lease.extend(HOUR.multipliedBy(2));
+
+        eventually(() ->
+                assertThat(admin.offsets().inFlight(group, 1).get(0).until()).isAfter(before.until()));
+        assertThat(admin.offsets().inFlight(group, 1).get(0))
+                .extracting("standing", "since")
+                .containsExactly(OffsetAdmin.LeaseState.HELD, before.since());
+        admin.offsets().skip(group, topic, 0, 0);
+        eventually(() -> assertThat(admin.offsets().inFlight(group, 1)).isEmpty());
+    }
+
+    @OnEachEngine
     void anImportNeitherEndsAPauseNorIgnoresAnEdit(Setup setup) {
         open(setup, 1);
         Function<Boolean, ScheduleAdmin.Schedule> schedule = isPaused -> new ScheduleAdmin.Schedule(

@@ -14,6 +14,10 @@ abstract class TopicContract {
     Path folder;
 
     TernMQ mq;
+
+    /** The same instance, without the retries of sends. */
+    TernMQ shared;
+
     String topic = "";
     String group = "";
     private final int partitions;
@@ -29,7 +33,8 @@ abstract class TopicContract {
     void open(TestInfo test) {
         topic = test.getTestMethod().orElseThrow().getName();
         group = "g-" + topic;
-        mq = PatientSends.of(queue().open());
+        shared = queue().open();
+        mq = PatientSends.of(shared);
         mq.admin().putTopic(topic, partitions);
     }
 

@@ -112,6 +112,7 @@ final class HttpContract {
                         dynamicTest(
                                 "an ordered group gets one key's messages in order",
                                 () -> inOrder("steps", "{\"ordered\":true}")),
+                        dynamicTest("a paused group's worker waits", this::pause),
                         dynamicTest("any group gets one key's messages in order", () -> inOrder("keyed-steps", "{}")),
                         dynamicTest("a lease ends by extension, expiry or a nack", this::leases),
                         dynamicTest("sends to topics in turn fill all partitions", this::allPartitions),
@@ -383,6 +384,23 @@ final class HttpContract {
             api.text("POST", "leases/" + taken.get("lease").asText() + "/acknowledge", "{}");
         }
         assertThat(bodies).containsExactly("0", "1", "2");
+    }
+
+    private void pause() throws Exception {
+        topic("paused", 1);
+        api.text("PUT", "groups/paused", "{}");
+        assertThat(api.json("POST", "groups/paused/pause", "{\"duration\":\"1h\"}")
+                        .get("consumeEnabled")
+                        .asBoolean())
+                .isFalse();
+        api.text("POST", "topics/paused/messages", "{}");
+        assertThat(api.json("POST", "groups/paused/take?topic=paused&wait=200ms", "")
+                        .get("items"))
+                .isEmpty();
+
+        api.text("POST", "groups/paused/resume", "");
+
+        assertThat(take("paused")).hasSize(1);
     }
 
     private void leases() throws Exception {

@@ -40,7 +40,7 @@ export const Groups = defineComponent(() => {
 });
 
 export function stateOf(group) {
-  if (!group.consumeEnabled) return tag(t('disabled'), 'warn');
+  if (!group.consumeEnabled) return tag(t('paused'), 'warn');
   if (group.members === 0 && group.lagMessages > 0) return tag(t('no consumers'), 'bad');
   if (group.members === 0) return tag(t('idle'));
   return group.lagSeconds >= 300 ? tag(t('lagging'), 'warn') : tag(t('active'), 'good');

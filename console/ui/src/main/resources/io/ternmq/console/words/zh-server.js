@@ -86,6 +86,8 @@ export default {
   'group copy': '复制消费位点',
   'group delete': '删除消费组',
   'group mode': '设置消费模式',
+  'group pause': '暂停消费组',
+  'group resume': '恢复消费组',
   'group reset': '重置消费位点',
   'group set': '设置消费组',
   'group remove-topic': '从消费组移除主题',

@@ -123,15 +123,7 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
                         .orElseGet(() -> {
                             members.requireCapacity();
                             return leases.catalog().getOrCreateGroupWithinLimit(take.group());
-                        }))
-                .thenApply(group -> {
-                    if (group.isPaused()) {
-                        throw new RejectedException(
-                                ErrorCode.NOT_PERMITTED,
-                                "group: " + take.group() + " (expected: one that may consume)");
-                    }
-                    return group;
-                });
+                        }));
     }
 
     private static HttpMembers.Key key(Take take, Group group) {

@@ -103,8 +103,13 @@ final class GrantChecks {
                     "topics.replace",
                     "topics.growToTotal",
                     "topics.putWithTotal" -> principal.requireManageTopic(name(call));
-            case "groups.put", "groups.delete", "groups.remove", "groups.replace", "members.setMode" ->
-                principal.requireManageGroup(name(call));
+            case "groups.put",
+                    "groups.pause",
+                    "groups.resume",
+                    "groups.delete",
+                    "groups.remove",
+                    "groups.replace",
+                    "members.setMode" -> principal.requireManageGroup(name(call));
             case "groups.removeTopic", "groups.isSubscribed" -> {
                 principal.requireViewGroup(name(call));
                 principal.requireViewTopic(

@@ -7,6 +7,7 @@ import io.ternmq.admin.GroupView.TopicProgress;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.admin.common.FairPolicy;
+import io.ternmq.admin.common.GroupPause;
 import io.ternmq.admin.common.TopicRemoval;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.CoordinatedMember;
@@ -17,6 +18,7 @@ import io.ternmq.protocol.member.GroupState;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.PartitionMap;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.GroupRates;
@@ -127,12 +129,32 @@ public final class Groups implements GroupAdmin {
 
     @Override
     public Settings settings(String name) {
-        return settings(config(name));
+        return current(config(name));
     }
 
     @Override
     public List<Settings> allSettings() {
-        return configs().stream().map(Groups::settings).toList();
+        return configs().stream().map(this::current).toList();
+    }
+
+    private Settings current(GroupConfig group) {
+        return current(group, shard.timeMs());
+    }
+
+    /** Returns the settings without a pause that is over. */
+    public static Settings current(GroupConfig group, long nowMs) {
+        boolean isPaused = group.isPaused(nowMs);
+        Settings stored = settings(group);
+        return new Settings(
+                stored.name(),
+                !isPaused,
+                stored.broadcastEnabled(),
+                stored.ordered(),
+                stored.retryQueues(),
+                stored.retriesMax(),
+                stored.notifyMembers(),
+                GroupPause.shown(isPaused, stored.attributes()),
+                stored.retryDelays());
     }
 
     public static Settings settings(GroupConfig group) {
@@ -198,18 +220,36 @@ public final class Groups implements GroupAdmin {
 
     @Override
     public GroupView put(String name, Change change) {
-        GroupRates.of(changed(GroupConfig.of(name), change)); // throws here, and not on the shard thread
+        GroupConfig asNew = changed(GroupConfig.of(name), change);
+        GroupRates.of(asNew); // throws here, and not on the shard thread
+        requireLevelFor(asNew);
         GroupConfig stored = shard.changeGroup(
                 name, outcome -> StateCommands.changeGroup(name, base -> changed(base, change), outcome));
         return view(withRetryTopic(stored), peers.of(List.of(name)), true);
     }
 
+    @Override
+    public GroupView pause(String name, @Nullable Long durationMs) {
+        return put(shard.group(name).name(), GroupPause.begin(durationMs, shard.timeMs()));
+    }
+
+    @Override
+    public GroupView resume(String name) {
+        return put(shard.group(name).name(), GroupPause.RESUME);
+    }
+
+    /** A shard whose leader runs the previous version would reject the group, and so would not pause it. */
+    private void requireLevelFor(GroupConfig group) {
+        if (group.attributes().containsKey(GroupPause.UNTIL_MS)
+                && !shard.broker().catalog().featureLevel().has(Feature.TIMED_PAUSE)) {
+            throw AdminErrors.illegal("a pause with a duration needs 'tern upgrade finalize' (expected: no duration)");
+        }
+    }
+
     private static GroupConfig changed(GroupConfig base, Change change) {
         Map<String, String> attributes = new TreeMap<>(base.attributes());
-        if (change.attributes() != null) {
-            attributes.putAll(change.attributes());
-            attributes.values().removeIf(String::isEmpty);
-        }
+        attributes.putAll(GroupPause.attributes(change));
+        attributes.values().removeIf(String::isEmpty);
         return new GroupConfig(
                 base.name(),
                 Objects.requireNonNullElse(change.consumeEnabled(), base.consumeEnabled()),
@@ -227,6 +267,7 @@ public final class Groups implements GroupAdmin {
      * and reset before its first consumer connects.
      */
     public GroupConfig put(GroupConfig config) {
+        requireLevelFor(config);
         return withRetryTopic(shard.changeGroup(config.name(), outcome -> StateCommands.putGroup(config, outcome)));
     }
 
@@ -303,6 +344,7 @@ public final class Groups implements GroupAdmin {
         for (String topic : new TreeSet<>(filters.keySet())) {
             topics.putIfAbsent(topic, new TopicProgress(topic, 0, 0, filters.get(topic), null));
         }
+        boolean isPaused = group.isPaused(shard.timeMs());
         return new GroupView(
                 group.name(),
                 clients.consumerCount(group.name()),
@@ -313,12 +355,12 @@ public final class Groups implements GroupAdmin {
                         .orElse(0),
                 deliveredPerSecond(group.name(), topics.keySet()),
                 deadLetters(group.name()),
-                group.consumeEnabled(),
+                !isPaused,
                 group.broadcastEnabled(),
                 group.ordered(),
                 group.retryMax(),
                 delays(group),
-                group.attributes(),
+                GroupPause.shown(isPaused, group.attributes()),
                 List.copyOf(topics.values()),
                 kafkaGroup(group.name()));
     }

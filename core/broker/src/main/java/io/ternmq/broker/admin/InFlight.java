@@ -4,6 +4,7 @@ import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.OffsetAdmin.BlockedKeyView;
 import io.ternmq.admin.OffsetAdmin.FairKeyView;
 import io.ternmq.admin.OffsetAdmin.Given;
+import io.ternmq.admin.OffsetAdmin.LeaseState;
 import io.ternmq.admin.common.FairKeyList;
 import io.ternmq.admin.common.FairPolicy;
 import io.ternmq.admin.common.TraceRules;
@@ -94,18 +95,27 @@ final class InFlight {
                                 leases.isOrdered()
                                         || lease.attempts() == 0
                                         || lease.status() == LeaseSnapshot.Status.ENDING,
-                                lease.status() == LeaseSnapshot.Status.DELAYED ? lease.untilMs() : 0))
+                                lease.status() == LeaseSnapshot.Status.DELAYED
+                                                || lease.status() == LeaseSnapshot.Status.EXTENDED
+                                        ? lease.untilMs()
+                                        : 0))
                         .toList());
     }
 
     private Given view(LeaseSnapshot lease) {
-        boolean ends = lease.status() == LeaseSnapshot.Status.HELD || lease.status() == LeaseSnapshot.Status.DELAYED;
+        LeaseState state = switch (lease.status()) {
+            case HELD, EXTENDED -> LeaseState.HELD;
+            case DELAYED -> LeaseState.DELAYED;
+            case READY -> LeaseState.READY;
+            case ENDING -> LeaseState.ENDING;
+        };
+        boolean ends = state == LeaseState.HELD || state == LeaseState.DELAYED;
         return new Given(
                 lease.topic(),
                 lease.queueId(),
                 lease.offset(),
                 lease.attempts(),
-                OffsetAdmin.LeaseState.valueOf(lease.status().name()),
+                state,
                 lease.sinceMs() == 0 ? null : Instant.ofEpochMilli(lease.sinceMs()),
                 ends ? Instant.ofEpochMilli(lease.untilMs()) : null,
                 lease.holder() == null ? null : lease.holder().toString(),

@@ -179,6 +179,12 @@ public final class Members implements MemberAdmin {
 
     @Override
     public ConsumerReport describe(String group, String clientId, boolean withThreads) {
+        for (Pollers.Active active : pollers(group)) {
+            if (active.poller().clientId().equals(clientId)
+                    && !active.poller().settings().isEmpty()) {
+                return ConsumerReport.of(active.poller().settings());
+            }
+        }
         ConsumerReport report =
                 ShardAccess.await(shard.broker().consumerInspector().describe(group, clientId, withThreads));
         List<ConsumerReport.Held> numbered = report.partitions().stream()

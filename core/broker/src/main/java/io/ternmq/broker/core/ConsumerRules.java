@@ -37,9 +37,9 @@ public final class ConsumerRules {
     }
 
     /**
-     * Returns the group if its members may consume, auto-creating it if that is enabled.
+     * Returns the group, auto-creating it if that is enabled. The members of a paused group wait, so it is accepted.
      *
-     * @throws RejectedException if the group may not consume
+     * @throws RejectedException if the group does not exist, or broadcasts although it may not
      */
     public GroupConfig group(Supplier<Owner> owner, String name) {
         GroupConfig group = find(owner, name);
@@ -48,9 +48,6 @@ public final class ConsumerRules {
         }
         if (group == null) {
             throw RejectedException.unknownGroup(name);
-        }
-        if (!group.consumeEnabled()) {
-            throw new RejectedException(ErrorCode.NOT_PERMITTED, "the group '" + name + "' may not consume");
         }
         if (!group.broadcastEnabled() && isBroadcasting(name)) {
             throw new RejectedException(ErrorCode.NOT_PERMITTED, "the group '" + name + "' may not broadcast");

@@ -37,11 +37,18 @@ public final class Pollers {
      * @param protocol such as {@code http} or {@code mqtt}
      * @param topics its subscriptions, or else the topic of its last request; empty if not known
      * @param isByOffset true for an embedded broadcast consumer, and false for a consumer by lease
+     * @param settings what an embedded consumer has chosen; empty for the others
      */
     public record Poller(
-            String group, String clientId, String address, String protocol, Set<String> topics, boolean isByOffset) {
+            String group,
+            String clientId,
+            String address,
+            String protocol,
+            Set<String> topics,
+            boolean isByOffset,
+            Map<String, String> settings) {
         public Poller(String group, String clientId, String address, String protocol) {
-            this(group, clientId, address, protocol, Set.of(), false);
+            this(group, clientId, address, protocol, Set.of(), false, Map.of());
         }
 
         public boolean mayConsume(String topic) {

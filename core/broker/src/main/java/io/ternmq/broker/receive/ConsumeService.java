@@ -57,6 +57,7 @@ public final class ConsumeService {
     private final SettlementService settlements;
     private final Offsets offsets;
     private final ProgressGuard guard;
+    private final PausedMembers pausedMembers;
 
     public ConsumeService(Broker broker, ConsumerRules rules) {
         this.broker = broker;
@@ -64,6 +65,7 @@ public final class ConsumeService {
         this.markerOutcomes = new MarkerOutcomes(broker.shard().reader());
         this.recent = new RecentReads(broker.shard().reader());
         this.guard = new ProgressGuard(broker);
+        this.pausedMembers = new PausedMembers(broker);
         this.settlements = new SettlementService(broker.shard().leases(), guard);
         this.offsets = new Offsets(broker, rules, guard);
     }
@@ -276,6 +278,10 @@ public final class ConsumeService {
 
     public SettlementService settlements() {
         return settlements;
+    }
+
+    public PausedMembers pausedMembers() {
+        return pausedMembers;
     }
 
     public Offsets offsets() {

@@ -31,6 +31,7 @@ import io.ternmq.protocol.receive.ResponseCollector;
 import io.ternmq.protocol.receive.TransactionMarker;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
+import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.claim.AcknowledgedOffsets;
 import io.ternmq.shard.claim.QueueClaim;
 import io.ternmq.shard.command.AwaitMessages;
@@ -58,6 +59,9 @@ import org.jspecify.annotations.Nullable;
 final class ReadJob implements LongPoll.Requester<Boolean> {
     /** The maximum number of messages scanned before the client gets a response with the next offset. */
     private static final int SCAN_COUNT_MAX = 4_096;
+
+    /** How often the read of a paused group checks whether the pause has ended. */
+    private static final long PAUSE_CHECK_MS = 200;
 
     private final ConsumeService consumeService;
     private final Client client;
@@ -237,6 +241,8 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
         long available = end - offset;
         if (available == 0) {
             nothingFound(offset);
+        } else if (isPaused()) {
+            awaitResumption();
         } else if (checkMemory() && (consumeLimiter.isUnlimited() || isAdmitted())) {
             RecentReads.Loop loop = consumeService.recent().current();
             boolean isInMemory = client.mayReadInline() && loop.isInMemory(queueNo, offset);
@@ -247,6 +253,19 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
             } else {
                 readOnReaderThread();
             }
+        }
+    }
+
+    private boolean isPaused() {
+        GroupConfig group = broker().catalog().group(request.group());
+        return group != null && !group.consumeEnabled() && group.isPaused(nowMs());
+    }
+
+    private void awaitResumption() {
+        if (request.waitMs() == 0) {
+            end(OffsetReadResult.Kind.NOTHING, offset);
+        } else {
+            retryLater(PAUSE_CHECK_MS, OffsetReadResult.Kind.NOTHING);
         }
     }
 
@@ -380,8 +399,12 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
         return result.count() == 0
                 ? null
                 : () -> {
-                    redirectable.onLocated(locations.toLongArray());
-                    deliver(result, 0);
+                    if (isPaused()) {
+                        awaitResumption();
+                    } else {
+                        redirectable.onLocated(locations.toLongArray());
+                        deliver(result, 0);
+                    }
                 };
     }
 
@@ -425,6 +448,11 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
     }
 
     private void onRead(ReadResult result, long oldestMs) {
+        if (isPaused()) { // the pause began while a reader thread had the request
+            response.discard();
+            awaitResumption();
+            return;
+        }
         if (orphanCount > 0 && request.topic().equals(Names.retryTopic(request.group()))) {
             shard().discards().add(DiscardReason.TOPIC_DELETED, orphanCount);
         }

@@ -26,7 +26,9 @@ public enum Feature {
     KEPT_INDEXES(FeatureLevel.V0_4),
 
     /** Subscriptions without offsets, starts behind the first message and recent losses are stored for retention. */
-    RETENTION_HOLDS(FeatureLevel.V0_6);
+    RETENTION_HOLDS(FeatureLevel.V0_6),
+    /** A group's pause can have an end. */
+    TIMED_PAUSE(FeatureLevel.V0_6);
 
     private final FeatureLevel firstLevel;
 

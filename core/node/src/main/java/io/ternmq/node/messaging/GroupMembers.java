@@ -65,7 +65,7 @@ public final class GroupMembers {
     /** Returns the group's settings, or the defaults if it does not exist. */
     public GroupAdmin.Settings settings(String group) {
         GroupConfig config = broker.catalog().group(group);
-        return Groups.settings(config == null ? GroupConfig.of(group) : config);
+        return Groups.current(config == null ? GroupConfig.of(group) : config, broker.timeMs());
     }
 
     /** Returns RocketMQ's delay levels. They are the retry delays of a group that has not configured its own. */

@@ -637,7 +637,7 @@ public final class Messaging {
         Topic unused = BrokerServices.of(shard).rules.queue(topic, queueId);
     }
 
-    /** Throws unless the caller may be a member of the group and the group may consume. */
+    /** Throws unless the caller may be a member of the group. */
     public void checkGroup(Caller caller, LocalShard shard, String group) {
         caller.principal().requireReceive(group);
         GroupConfig unused = BrokerServices.of(shard).rules.group(caller::owner, group);

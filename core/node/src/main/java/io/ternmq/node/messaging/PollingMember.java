@@ -2,6 +2,7 @@ package io.ternmq.node.messaging;
 
 import io.ternmq.broker.member.Pollers;
 import io.ternmq.node.LocalShard;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -14,6 +15,9 @@ public record PollingMember(Profile profile, String clientId, String address) {
         shard.broker()
                 .membership()
                 .pollers()
-                .seen(new Pollers.Poller(group, clientId, address, profile.protocol(), Set.of(topic), false), waitMs);
+                .seen(
+                        new Pollers.Poller(
+                                group, clientId, address, profile.protocol(), Set.of(topic), false, Map.of()),
+                        waitMs);
     }
 }

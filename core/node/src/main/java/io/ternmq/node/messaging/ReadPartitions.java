@@ -89,8 +89,9 @@ record ReadPartitions(
             isAdvancing = true;
             while (parts.size() == startedCount && startedCount < positions.size()) {
                 Fetch.Position position = positions.get(startedCount++);
-                if (isFull) {
-                    parts.add(withRangeOnly(position));
+                boolean isPaused = isPaused(position);
+                if (isFull || isPaused) {
+                    parts.add(withRangeOnly(position, isPaused));
                 } else {
                     read(position, position.offset());
                 }
@@ -101,7 +102,12 @@ record ReadPartitions(
             }
         }
 
-        private Fetched.Part withRangeOnly(Fetch.Position position) {
+        private boolean isPaused(Fetch.Position position) {
+            return consume.pausedMembers().includes(client, position.topic(), position.queueId());
+        }
+
+        /** @param isPaused hides the queue's number, so that records which were read ahead do not count as valid */
+        private Fetched.Part withRangeOnly(Fetch.Position position, boolean isPaused) {
             try {
                 int queueNo = consume.check(client, group, position.topic(), position.queueId())
                         .queueNo(position.queueId());
@@ -111,7 +117,7 @@ record ReadPartitions(
                         position.offset(),
                         startOffset(position),
                         range.end(),
-                        queueNo,
+                        isPaused ? OffsetReadResult.UNKNOWN_QUEUE : queueNo,
                         EpochHistory.NONE,
                         range.unstableCount());
                 return Fetched.Part.empty(result);
@@ -167,6 +173,10 @@ record ReadPartitions(
         @Override
         public void onSuccess(OffsetReadResult result) {
             Fetch.Position position = current();
+            if (isPaused(position)) { // since the read began
+                add(withRangeOnly(position, true));
+                return;
+            }
             long start;
             try {
                 start = startOffset(position);

@@ -1,6 +1,7 @@
 package io.ternmq.shard.catalog;
 
 import io.ternmq.admin.common.FairAttributes;
+import io.ternmq.admin.common.GroupPause;
 import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.attribute.CompactionSettings;
 import io.ternmq.protocol.attribute.Priority;
@@ -119,6 +120,9 @@ public final class Attributes {
     private static @Nullable String groupProblem(String name, String value) {
         if (name.equals(Priority.FACTOR)) {
             return Priority.problem(value);
+        }
+        if (name.equals(GroupPause.UNTIL_MS)) {
+            return GroupPause.problem(value);
         }
         if (name.equals(Ordering.UNORDERED)) {
             return Ordering.problem(value);

@@ -1,5 +1,6 @@
 package io.ternmq.shard.catalog;
 
+import io.ternmq.admin.common.GroupPause;
 import io.ternmq.protocol.naming.Names;
 import java.util.Map;
 
@@ -38,5 +39,9 @@ public record GroupConfig(
 
     public static GroupConfig of(String name) {
         return new GroupConfig(name, true, true, false, 1, RETRY_MAX_DEFAULT, true, Map.of(), RetryPolicy.CLASSIC);
+    }
+
+    public boolean isPaused(long nowMs) {
+        return GroupPause.isActive(consumeEnabled, attributes, nowMs);
     }
 }

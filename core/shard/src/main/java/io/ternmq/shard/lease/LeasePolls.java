@@ -7,6 +7,7 @@ import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.receive.ReceiveOutcome;
 import io.ternmq.protocol.request.ErrorCode;
+import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.delivery.Deadlines;
@@ -163,11 +164,22 @@ final class LeasePolls {
         TopicLeases topic =
                 topics.getOrAdd(wait.request().group(), wait.request().topic());
         topic.onRequest(decision.nowMs());
-        if (wait.tryReceive(topic, selector, decision)) {
+        if (isPaused(topic, decision)) {
+            if (wait.mayWait(decision.nowMs())) {
+                topic.scheduleRecheck(decision.nowMs()); // a pause can end without a record
+                wait.searched(true);
+                await(wait, topic, decision);
+            }
+        } else if (wait.tryReceive(topic, selector, decision)) {
             wait.end(ReceiveOutcome.Kind.FOUND);
         } else if (wait.mayWait(decision.nowMs())) {
             await(wait, topic, decision);
         }
+    }
+
+    private static boolean isPaused(TopicLeases topic, Decision decision) {
+        GroupConfig group = decision.state().groups().get(topic.group());
+        return group != null && group.isPaused(decision.nowMs());
     }
 
     private void await(LeasePoll wait, TopicLeases topic, Decision decision) {

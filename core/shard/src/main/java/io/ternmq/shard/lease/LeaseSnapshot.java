@@ -23,10 +23,9 @@ public record LeaseSnapshot(
     public enum Status {
         /** A consumer is processing the message. */
         HELD,
-        /**
-         * The consumer reported a failure or extended the lease. The message becomes visible again at the new
-         * deadline.
-         */
+        /** A consumer has set a new deadline. RocketMQ's clients also do that to ask for a retry. */
+        EXTENDED,
+        /** The consumer reported a failure. The message becomes visible again at the deadline. */
         DELAYED,
         /** Available for redelivery. */
         READY,

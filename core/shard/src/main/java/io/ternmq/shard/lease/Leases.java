@@ -350,7 +350,7 @@ public final class Leases {
                         .flatMap(QueueLeases::open)
                         .filter(lease -> !lease.queue().window().isFair() || !lease.isUndelivered())
                         .limit(LISTED_MAX)
-                        .sorted(Comparator.comparingLong(MessageLease::popTimeMs))
+                        .sorted(Comparator.comparingLong(MessageLease::deliveredMs))
                         .limit(countMax)
                         .map(MessageLease::view)
                         .toList());
@@ -415,8 +415,9 @@ public final class Leases {
                         "offset: " + offset + " is parked with its key (expected: a delivered message)");
             }
             MessageProgress before = find(queue, offset);
-            if (before.lease != null) {
-                acknowledge(new LeaseHandle(queue, new long[] {offset}, before.lease.sinceMs()), d);
+            MessageLease lease = leases == null ? null : leases.lease(offset);
+            if (lease != null) {
+                acknowledge(new LeaseHandle(queue, new long[] {offset}, lease.popTimeMs()), d);
                 progress.requestFlush();
             }
             return before;

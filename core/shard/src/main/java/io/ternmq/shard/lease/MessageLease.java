@@ -41,6 +41,10 @@ final class MessageLease extends WindowEntry<MessageLease> implements Deadlines.
     private int attempts;
     private int retryMax;
     private long popTimeMs;
+
+    /** Unlike the pop time, this stays when the lease is extended. */
+    private long deliveredMs;
+
     private long deadlineMs;
     private long timerId = Deadlines.NONE;
     private State state = State.CLOSED;
@@ -104,6 +108,11 @@ final class MessageLease extends WindowEntry<MessageLease> implements Deadlines.
         return popTimeMs;
     }
 
+    /** Returns 0 if the last delivery preceded a restart. */
+    long deliveredMs() {
+        return deliveredMs;
+    }
+
     /** Returns when a held or delayed message becomes visible again. */
     long deadlineMs() {
         return deadlineMs;
@@ -131,6 +140,7 @@ final class MessageLease extends WindowEntry<MessageLease> implements Deadlines.
         restored = false;
         renewal = null;
         popTimeMs = newPopTimeMs;
+        deliveredMs = newPopTimeMs;
         holder = membership;
         holderAddress = address;
         enter(State.HELD, newDeadlineMs, queue.topic().deadlines());
@@ -139,12 +149,19 @@ final class MessageLease extends WindowEntry<MessageLease> implements Deadlines.
     LeaseSnapshot view() {
         LeaseSnapshot.Status status = switch (state) {
             case HELD -> LeaseSnapshot.Status.HELD;
-            case DELAYED -> LeaseSnapshot.Status.DELAYED;
+            case DELAYED -> isWithConsumer ? LeaseSnapshot.Status.EXTENDED : LeaseSnapshot.Status.DELAYED;
             case READY, BLOCKED -> LeaseSnapshot.Status.READY;
             case ACKNOWLEDGED, EXHAUSTED, CLOSED -> LeaseSnapshot.Status.ENDING;
         };
         return new LeaseSnapshot(
-                queue.topic().name(), queue.queueId(), offset, attempts, status, popTimeMs, deadlineMs, holderAddress);
+                queue.topic().name(),
+                queue.queueId(),
+                offset,
+                attempts,
+                status,
+                deliveredMs,
+                deadlineMs,
+                holderAddress);
     }
 
     /** Sets a new deadline and invalidates earlier handles. */
@@ -188,6 +205,7 @@ final class MessageLease extends WindowEntry<MessageLease> implements Deadlines.
         attempts = message.attempts();
         retryMax = message.isHeld() && attempts - 1 <= queue.topic().retryMax() ? 0 : attempts;
         popTimeMs = ANY_POP_TIME;
+        deliveredMs = 0;
         restored = true;
         isWithConsumer = message.isHeld();
         enter(message.isHeld() ? State.HELD : State.DELAYED, newDeadlineMs, deadlines);

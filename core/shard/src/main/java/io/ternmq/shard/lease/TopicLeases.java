@@ -153,7 +153,7 @@ final class TopicLeases {
         return waiting;
     }
 
-    /** Schedules a recheck, because messages are left to a pull consumer or to a member with another filter. */
+    /** Schedules a recheck: the group is paused, or messages are left to a pull consumer or to another filter. */
     void scheduleRecheck(long nowMs) {
         if (recheckTimer == Deadlines.NONE) {
             recheckTimer = deadlines().schedule(this::recheck, nowMs + RECHECK_MS);

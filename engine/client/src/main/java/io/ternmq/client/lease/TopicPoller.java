@@ -10,7 +10,6 @@ import io.ternmq.client.message.RecordReader;
 import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
-import io.ternmq.engine.GroupDisabledException;
 import io.ternmq.engine.GroupMember.LeaseRequest;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.protocol.batch.BatchCompression;
@@ -275,9 +274,6 @@ final class TopicPoller {
                 yield List.of();
             }
             default -> {
-                if (GroupDisabledException.isMeantBy(String.valueOf(response.remark()))) {
-                    throw new GroupDisabledException("cannot " + what + ": " + response.remark());
-                }
                 context.servers().invalidate(serverConnection);
                 throw WireErrors.rejected(what, response);
             }

@@ -48,6 +48,11 @@ record HeartbeatBody(
             json.writeObjectFieldStart("properties");
             json.writeStringField("PROP_CONSUME_TYPE", "CONSUME_PASSIVELY");
             json.writeStringField("PROP_CONSUMER_START_TIMESTAMP", Long.toString(sinceMs));
+            for (MemberOptions consumer : consumers) {
+                for (Map.Entry<String, String> setting : consumer.settings().entrySet()) {
+                    json.writeStringField(setting.getKey(), setting.getValue());
+                }
+            }
             json.writeEndObject();
             json.writeArrayFieldStart("subscriptionSet");
             for (MemberOptions consumer : consumers) {

@@ -103,7 +103,7 @@ final class JoinedGroup {
             member.options().topics().forEach(member.options().lane().isEmpty() ? topics::put : topics::putIfAbsent);
         }
         MemberOptions first = members.get(0).options();
-        return Optional.of(
-                new MemberOptions(name, first.mode(), topics, first.ordering(), first.lane(), first.start()));
+        return Optional.of(new MemberOptions(
+                name, first.mode(), topics, first.ordering(), first.lane(), first.start(), first.settings()));
     }
 }

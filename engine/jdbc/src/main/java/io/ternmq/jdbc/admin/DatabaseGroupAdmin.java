@@ -8,6 +8,7 @@ import io.ternmq.admin.GroupView.TopicProgress;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.common.DiscardReason;
+import io.ternmq.admin.common.GroupPause;
 import io.ternmq.admin.common.TopicRemoval;
 import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
@@ -16,22 +17,29 @@ import io.ternmq.jdbc.consume.SubscriptionRows;
 import io.ternmq.jdbc.topic.DiscardRows;
 import io.ternmq.jdbc.topic.Group;
 import io.ternmq.jdbc.topic.JdbcNames;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The consumer groups of a queue in a database. Each consumer has its own retry delays; a group stores none. */
 record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
     private static final int RETRIES_MAX = 1_000_000;
+
+    private static final Duration HEARTBEAT_CHECK = Duration.ofMillis(100);
+
+    /** Outlasts the lease of a process that has died. */
+    private static final int HEARTBEAT_CHECKS_MAX = 250;
 
     /** The stored attributes that the admin interface exposes as separate fields. */
     private static final Set<String> FLAGS = Set.of(Group.PAUSED, Group.ORDERED);
@@ -148,9 +156,50 @@ record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
         return get(name);
     }
 
+    @Override
+    public GroupView pause(String name, @Nullable Long durationMs) {
+        return put(context.catalog().group(name).name(), GroupPause.begin(durationMs, context.nowMs()));
+    }
+
+    @Override
+    public GroupView resume(String name) {
+        return put(context.catalog().group(name).name(), GroupPause.RESUME);
+    }
+
     private void store(String name, Change change) {
         Integer retries = change.retriesMax();
         context.await(context.parts().topics().putGroup(name, retries == null ? 0 : retries + 1, checked(change)));
+        if (Boolean.FALSE.equals(change.consumeEnabled())) {
+            awaitOtherProcesses(name);
+        }
+    }
+
+    /**
+     * Waits until every other process with a member of the group has loaded its settings, or is gone. A process loads
+     * them just after it has written a heartbeat, so its second heartbeat from now proves that.
+     */
+    private void awaitOtherProcesses(String group) {
+        Map<String, Long> last = heartbeats(group);
+        Set<String> awaited = new HashSet<>(last.keySet());
+        Set<String> seenOnce = new HashSet<>();
+        for (int round = 0; !awaited.isEmpty(); round++) {
+            if (round == HEARTBEAT_CHECKS_MAX) {
+                throw new AdminException(
+                        AdminException.Kind.UNAVAILABLE,
+                        AdminException.PARTLY_DONE,
+                        "the pause is stored, but " + awaited.size()
+                                + " processes have not confirmed it; repeat the request to make sure");
+            }
+            LockSupport.parkNanos(HEARTBEAT_CHECK.toNanos());
+            Map<String, Long> before = last;
+            Map<String, Long> now = heartbeats(group);
+            awaited.removeIf(id -> !now.containsKey(id) || (!now.get(id).equals(before.get(id)) && !seenOnce.add(id)));
+            last = now;
+        }
+    }
+
+    private Map<String, Long> heartbeats(String group) {
+        return context.sql().call(connection -> context.parts().consumers().otherHeartbeats(connection, group));
     }
 
     /** Returns the attributes to change. */
@@ -165,7 +214,7 @@ record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
         if (retries != null && (retries < 0 || retries > RETRIES_MAX)) {
             throw AdminException.invalid("retriesMax: " + retries + " (expected: 0.." + RETRIES_MAX + ")");
         }
-        Map<String, String> attributes = new HashMap<>(Objects.requireNonNullElse(change.attributes(), Map.of()));
+        Map<String, String> attributes = GroupPause.attributes(change);
         if (!Collections.disjoint(attributes.keySet(), FLAGS)) {
             throw AdminException.invalid(
                     "attributes: " + attributes + " (expected: the settings consumeEnabled and ordered instead)");
@@ -250,18 +299,17 @@ record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
 
     @Override
     public List<Settings> allSettings() {
-        return context.catalog().groups().stream()
-                .map(DatabaseGroupAdmin::settings)
-                .toList();
+        return context.catalog().groups().stream().map(this::settings).toList();
     }
 
-    private static Settings settings(Group group) {
-        Map<String, String> attributes = new TreeMap<>(group.attributes());
+    private Settings settings(Group group) {
+        boolean isPaused = group.isPaused(context.nowMs());
+        Map<String, String> attributes = new TreeMap<>(GroupPause.shown(isPaused, group.attributes()));
         attributes.keySet().removeAll(FLAGS);
 
         return new Settings(
                 group.name(),
-                !group.isPaused(),
+                !isPaused,
                 true,
                 group.isOrdered(),
                 1,

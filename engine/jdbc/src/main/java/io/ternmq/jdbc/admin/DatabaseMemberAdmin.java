@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The consumers of a queue in a database. Only their names are known, and they cannot be contacted. Producers do not
+ * The consumers of a queue in a database. Only their names and settings are known, and they cannot be contacted. Producers do not
  * register.
  */
 record DatabaseMemberAdmin(AdminContext context) implements MemberAdmin {
@@ -36,7 +36,14 @@ record DatabaseMemberAdmin(AdminContext context) implements MemberAdmin {
 
     @Override
     public ConsumerReport describe(String group, String clientId, boolean withThreads) {
-        throw Rejections.unsupported("requests to members");
+        if (withThreads) {
+            throw Rejections.unsupported("requests to members");
+        }
+        return context.progress().members().getOrDefault(group, List.of()).stream()
+                .filter(each -> each.member().equals(clientId))
+                .map(each -> ConsumerReport.of(each.settings()))
+                .findFirst()
+                .orElseThrow(() -> Rejections.unknown("member", clientId));
     }
 
     @Override

@@ -511,7 +511,8 @@ final class GroupTopic {
     /** @param isStrict whether to hold back all messages while a message of higher priority may still be loading */
     private List<LeasedMessage> messages(PendingReceive receive, boolean isStrict) {
         List<LeasedMessage> messages = new ArrayList<>();
-        if (!context.time().holdsLease() || context.topics().isPaused(group.name())) {
+        if (!context.time().holdsLease()
+                || context.topics().isPaused(group.name(), context.time().nowMs())) {
             return messages;
         }
         long nowMs = context.time().nowMs();

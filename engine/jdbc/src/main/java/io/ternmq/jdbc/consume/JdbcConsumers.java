@@ -241,6 +241,14 @@ public final class JdbcConsumers implements AutoCloseable {
     }
 
     /**
+     * Returns a number that each heartbeat changes, for every other process with a member of the group. Call on the
+     * thread that holds the connection.
+     */
+    public Map<String, Long> otherHeartbeats(Connection connection, String group) throws SQLException {
+        return processes.otherHeartbeats(connection, group);
+    }
+
+    /**
      * Describes the groups that have idle processes because a topic has too few partitions, and those that wait for
      * permits in this process. Call on the thread that holds the connection.
      */

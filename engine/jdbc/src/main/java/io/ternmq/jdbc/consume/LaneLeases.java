@@ -112,8 +112,10 @@ final class LaneLeases implements MemberReceives, MemberLeases {
     private Outcome serve(Connection connection) throws SQLException {
         pending.removeIf(each -> each.result().isDone());
         JdbcTopic known = context.topics().cached(topic.topic());
-        boolean hasOffers =
-                known != null && !context.topics().current(topic.group()).isPaused();
+        boolean hasOffers = known != null
+                && !context.topics()
+                        .current(topic.group())
+                        .isPaused(context.time().nowMs());
         Outcome outcome = pending.isEmpty() ? Outcome.FINISHED : Outcome.WAITING;
         for (Pending each : List.copyOf(pending)) {
             hasOffers = hasOffers && known != null && serve(connection, known, each);

@@ -8,4 +8,10 @@ import java.util.Map;
  * @param lane the canary lane; empty for a regular consumer
  * @param filters by topic: tags, or {@code SQL} and an expression
  */
-public record LiveMember(String group, String lane, String member, Map<String, String> filters, boolean isByOffset) {}
+public record LiveMember(
+        String group,
+        String lane,
+        String member,
+        Map<String, String> filters,
+        boolean isByOffset,
+        Map<String, String> settings) {}

@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.InvalidRequestException;
+import io.ternmq.admin.ConsumerReport;
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.engine.MemberOptions;
@@ -57,6 +58,7 @@ final class Processes {
      * @param topics its subscriptions, with each filter as {@link FilterText}
      * @param lane the canary lane; empty for a regular consumer
      * @param joinedMs by the database clock
+     * @param settings stored as a further filter of the first topic, before its {@link Status}, which 0.5 skips
      */
     record Registration(
             String group,
@@ -66,7 +68,8 @@ final class Processes {
             String lane,
             Ordering ordering,
             Status status,
-            long joinedMs) {
+            long joinedMs,
+            Map<String, String> settings) {
 
         static Registration of(MemberOptions options, String name, long nowMs) {
             Map<String, String> filters = new HashMap<>();
@@ -74,11 +77,19 @@ final class Processes {
             String lane =
                     options.mode() == MemberOptions.Mode.LEASED ? options.lane().orElse("") : "";
             return new Registration(
-                    options.group(), options.mode(), name, filters, lane, options.ordering(), Status.ACTIVE, nowMs);
+                    options.group(),
+                    options.mode(),
+                    name,
+                    filters,
+                    lane,
+                    options.ordering(),
+                    Status.ACTIVE,
+                    nowMs,
+                    options.settings());
         }
 
         Registration with(Status newStatus) {
-            return new Registration(group, mode, name, topics, lane, ordering, newStatus, joinedMs);
+            return new Registration(group, mode, name, topics, lane, ordering, newStatus, joinedMs, settings);
         }
 
         private static List<Registration> parseAll(String text) {
@@ -92,12 +103,15 @@ final class Processes {
             String[] words = line.split(" ", 4);
             Map<String, String> topics = new TreeMap<>();
             String[] details = {Status.ACTIVE.name(), "0", "false"};
+            Map<String, String> settings = new TreeMap<>();
             for (String topic : words[3].split(",", -1)) {
                 int equals = topic.indexOf('=');
                 String first = topics.put(
                         topic.substring(0, equals),
                         URLDecoder.decode(topic.substring(equals + 1), StandardCharsets.UTF_8));
-                if (first != null) {
+                if (first != null && first.startsWith(ConsumerReport.OWN)) {
+                    first.lines().map(each -> each.split("=", 2)).forEach(pair -> settings.put(pair[0], pair[1]));
+                } else if (first != null) {
                     details = first.split("@", -1);
                 }
             }
@@ -112,7 +126,8 @@ final class Processes {
                     lane,
                     group.length > 2 || Boolean.parseBoolean(details[2]) ? Ordering.ALL : weaker,
                     Status.valueOf(details[0]),
-                    Long.parseLong(details[1]));
+                    Long.parseLong(details[1]),
+                    settings);
         }
 
         /** Encodes this registration. A canary lane is written as {@code group@lane}. */
@@ -130,7 +145,7 @@ final class Processes {
                     + topics.keySet().stream()
                             .sorted()
                             .limit(1)
-                            .map(topic -> topic + '=' + details + ',')
+                            .map(topic -> settingsText(topic) + topic + '=' + details + ',')
                             .collect(Collectors.joining())
                     + new TreeMap<>(topics)
                             .entrySet().stream()
@@ -138,6 +153,14 @@ final class Processes {
                                             + '='
                                             + URLEncoder.encode(each.getValue(), StandardCharsets.UTF_8))
                                     .collect(Collectors.joining(","));
+        }
+
+        private String settingsText(String topic) {
+            String lines = new TreeMap<>(settings)
+                    .entrySet().stream()
+                            .map(each -> each.getKey() + '=' + each.getValue())
+                            .collect(Collectors.joining("\n"));
+            return lines.isEmpty() ? "" : topic + '=' + URLEncoder.encode(lines, StandardCharsets.UTF_8) + ',';
         }
 
         String filter(String topic) {
@@ -178,7 +201,7 @@ final class Processes {
         }
     }
 
-    private record Row(String id, List<Registration> members) {}
+    private record Row(String id, List<Registration> members, long untilMs) {}
 
     /**
      * @param id a unique id of this process; never reused
@@ -239,7 +262,7 @@ final class Processes {
         }
         return all.stream()
                 .filter(each -> each.untilMs() > each.nowMs())
-                .map(each -> new Row(each.id(), Registration.parseAll(each.members())))
+                .map(each -> new Row(each.id(), Registration.parseAll(each.members()), each.untilMs()))
                 .toList();
     }
 
@@ -249,6 +272,14 @@ final class Processes {
     Map<String, Ordering> openLanes(Connection connection, String group, String topic) throws SQLException {
         // ignore the database time, because recording a clock sample would count as a heartbeat
         return lanes(read(connection, nowMs -> {}), group, topic);
+    }
+
+    /** Reads when the lease ends of each other live process that has a member of the group. */
+    Map<String, Long> otherHeartbeats(Connection connection, String group) throws SQLException {
+        return read(connection, nowMs -> {}).stream()
+                .filter(row -> !row.id().equals(id)
+                        && row.members().stream().anyMatch(each -> each.group().equals(group)))
+                .collect(Collectors.toMap(Row::id, Row::untilMs));
     }
 
     /** Returns whether a canary lane had a live consumer at the last refresh. */
@@ -401,7 +432,8 @@ final class Processes {
                         each.lane(),
                         each.name(),
                         each.topics(),
-                        each.mode() != MemberOptions.Mode.LEASED))
+                        each.mode() != MemberOptions.Mode.LEASED,
+                        each.settings()))
                 .toList();
     }
 

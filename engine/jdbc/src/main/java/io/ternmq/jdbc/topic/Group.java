@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.topic;
 
+import io.ternmq.admin.common.GroupPause;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.protocol.receive.Ordering;
 import java.sql.ResultSet;
@@ -46,7 +47,8 @@ public record Group(int id, String name, int attempts, Map<String, String> attri
         return attributes.containsKey(ORDERED);
     }
 
-    public boolean isPaused() {
-        return attributes.containsKey(PAUSED);
+    /** @param nowMs by the database clock */
+    public boolean isPaused(long nowMs) {
+        return GroupPause.isActive(!attributes.containsKey(PAUSED), attributes, nowMs);
     }
 }

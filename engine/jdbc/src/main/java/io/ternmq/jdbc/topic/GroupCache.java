@@ -36,7 +36,7 @@ final class GroupCache {
         byAge.remove(group.name());
         if (byAge.size() >= countMax) {
             remove(byAge.values().stream()
-                    .filter(each -> !each.isPaused())
+                    .filter(each -> !each.attributes().containsKey(Group.PAUSED))
                     .findFirst()
                     .orElse(byAge.values().iterator().next())
                     .name());

@@ -490,10 +490,10 @@ public final class JdbcTopics {
         loadGroup(connection, name);
     }
 
-    /** Returns whether a cached group was paused when it was last loaded. */
-    public boolean isPaused(String name) {
+    /** Returns whether a cached group is paused, going by its settings when it was last loaded. */
+    public boolean isPaused(String name, long nowMs) {
         Group group = groups.get(name);
-        return group != null && group.isPaused();
+        return group != null && group.isPaused(nowMs);
     }
 
     /** Returns the id of a cached group, or 0. */

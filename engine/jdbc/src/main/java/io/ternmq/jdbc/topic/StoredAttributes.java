@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.admin.common.FairAttributes;
+import io.ternmq.admin.common.GroupPause;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.state.EntryRows;
 import io.ternmq.protocol.attribute.Priority;
@@ -106,6 +107,7 @@ public final class StoredAttributes {
         return switch (name) {
             case Priority.FACTOR -> Priority.problem(value);
             case Ordering.UNORDERED -> Ordering.problem(value);
+            case GroupPause.UNTIL_MS -> GroupPause.problem(value);
             case Group.PAUSED, Group.ORDERED -> value.equals("true") ? null : name + ": " + value + " (expected: true)";
             default ->
                 "attribute: " + name + " (expected: " + Priority.FACTOR + ", " + Ordering.UNORDERED + ", "

@@ -35,6 +35,7 @@ import io.ternmq.engine.TransactionOutbox;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.EngineReceivedMessage;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -42,6 +43,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -203,6 +205,22 @@ public final class TranslatedAdmin implements Admin {
     @Override
     public GroupSettings configureGroup(String name, UnaryOperator<GroupSettings> change) {
         return calls.changeInSteps(admin -> TranslatedSettings.change(admin.groups(), name, change));
+    }
+
+    @Override
+    public void pauseGroup(String name) {
+        var unused = calls.change(admin -> admin.groups().pause(name, null));
+    }
+
+    @Override
+    public void pauseGroup(String name, Duration duration) {
+        long durationMs = TimeUnit.MILLISECONDS.convert(duration);
+        var unused = calls.change(admin -> admin.groups().pause(name, durationMs));
+    }
+
+    @Override
+    public void resumeGroup(String name) {
+        var unused = calls.change(admin -> admin.groups().resume(name));
     }
 
     @Override

@@ -6,10 +6,13 @@ import io.ternmq.Filter;
 import io.ternmq.MembershipListener;
 import io.ternmq.Retry;
 import io.ternmq.StartAt;
+import io.ternmq.admin.ConsumerReport;
+import io.ternmq.admin.text.DurationText;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.protocol.receive.Ordering;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -37,6 +41,8 @@ record ConsumerPlan(
         Duration invisible,
         Options options,
         List<ConsumeInterceptor> interceptors) {
+
+    private static final int SHOWN_DELAYS_MAX = 16;
 
     /**
      * The optional settings.
@@ -59,7 +65,37 @@ record ConsumerPlan(
     MemberOptions memberOptions() {
         Map<String, Filter> filters = new LinkedHashMap<>();
         topics.forEach(topic -> filters.put(topic.topic(), topic.filter()));
-        return new MemberOptions(group, mode, filters, ordering, options.lane(), start());
+        return new MemberOptions(group, mode, filters, ordering, options.lane(), start(), settings());
+    }
+
+    private Map<String, String> settings() {
+        Map<String, String> settings = new HashMap<>();
+        settings.put(ConsumerReport.OWN + "concurrency", Integer.toString(concurrency));
+        settings.put(ConsumerReport.OWN + "ordered", ordering == Ordering.ALL ? "on" : "off");
+        if (mode == MemberOptions.Mode.LEASED) {
+            settings.put(ConsumerReport.OWN + "lease", text(invisible));
+        }
+        if (retry.attempts() > 0) {
+            settings.put(ConsumerReport.OWN + "retries", Integer.toString(retry.attempts() - 1));
+        }
+        settings.put(ConsumerReport.OWN + "retry-delays", retryDelays());
+        options.handlerTimeout().ifPresent(limit -> settings.put(ConsumerReport.OWN + "handler-timeout", text(limit)));
+        return settings;
+    }
+
+    private String retryDelays() {
+        if (retry.delays().equals(Retry.classic().delays())) {
+            return "classic";
+        }
+        String shown = retry.delays().stream()
+                .limit(SHOWN_DELAYS_MAX)
+                .map(ConsumerPlan::text)
+                .collect(Collectors.joining(","));
+        return retry.delays().size() > SHOWN_DELAYS_MAX ? shown + ",..." : shown;
+    }
+
+    private static String text(Duration duration) {
+        return DurationText.format(TimeUnit.MILLISECONDS.convert(duration));
     }
 
     Set<String> topicNames() {

@@ -4,7 +4,6 @@ import io.ternmq.ClosedException;
 import io.ternmq.Lease;
 import io.ternmq.Receiver;
 import io.ternmq.engine.Engine;
-import io.ternmq.engine.GroupDisabledException;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.runtime.message.Awaiting;
@@ -15,7 +14,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 
 /** Receives messages on demand, without a handler. */
 @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
@@ -26,7 +24,6 @@ final class EngineReceiver implements Receiver, OpenReceivers.Entry {
     /** How much longer than the requested wait a response may take. */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
-    private static final Duration DISABLED_POLL = Duration.ofSeconds(1);
     private static final Duration WAIT_MAX = Duration.ofDays(1);
 
     private final Engine engine;
@@ -105,7 +102,6 @@ final class EngineReceiver implements Receiver, OpenReceivers.Entry {
         return receiving;
     }
 
-    /** A disabled group gets no messages, and the receive waits as it does for an empty topic. */
     private void receive(GroupMember.LeaseRequest request, CompletableFuture<List<LeasedMessage>> result) {
         CompletableFuture<List<LeasedMessage>> attempt = member.receive(request);
         var unused = attempt.whenComplete((leases, failure) -> {
@@ -113,30 +109,12 @@ final class EngineReceiver implements Receiver, OpenReceivers.Entry {
                 if (!result.complete(leases)) {
                     leases.forEach(this::release);
                 }
-            } else if (Awaiting.cause(failure) instanceof GroupDisabledException) {
-                receiveLater(request, result);
+
             } else {
                 result.completeExceptionally(failure);
             }
         });
         unused = result.whenComplete((leases, failure) -> attempt.complete(List.of()));
-    }
-
-    private void receiveLater(GroupMember.LeaseRequest request, CompletableFuture<List<LeasedMessage>> result) {
-        Duration left = request.waitAtMost().minus(DISABLED_POLL);
-        if (left.isNegative()) {
-            result.completeOnTimeout(List.of(), request.waitAtMost().toNanos(), TimeUnit.NANOSECONDS);
-            return;
-        }
-        // in real time, like all waits of a receiver
-        CompletableFuture.delayedExecutor(DISABLED_POLL.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
-                .execute(() -> {
-                    if (!result.isDone()) {
-                        receive(
-                                new GroupMember.LeaseRequest(topic, request.countMax(), request.invisible(), left),
-                                result);
-                    }
-                });
     }
 
     private void release(LeasedMessage lease) {

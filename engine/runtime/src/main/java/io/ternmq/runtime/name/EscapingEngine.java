@@ -249,8 +249,8 @@ public final class EscapingEngine implements Engine {
             return engine.join(options, events);
         }
         written.put(RETRY_PREFIX + group, RETRY_PREFIX + options.group());
-        var stored =
-                new MemberOptions(group, options.mode(), topics, options.ordering(), options.lane(), options.start());
+        var stored = new MemberOptions(
+                group, options.mode(), topics, options.ordering(), options.lane(), options.start(), options.settings());
         return map(engine.join(stored, events), member -> new EscapingMember(member, new Spelling(written)));
     }
 

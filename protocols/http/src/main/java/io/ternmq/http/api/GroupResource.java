@@ -76,6 +76,9 @@ public final class GroupResource {
             @Nullable Long offset,
             boolean preview) {}
 
+    /** @param duration after which the group resumes by itself */
+    public record PauseBody(@Nullable String duration) {}
+
     public record CopyBody(@Nullable String from, @Nullable String topic) {}
 
     /** A message that the group should skip permanently. */
@@ -121,6 +124,16 @@ public final class GroupResource {
                             long unused = admin.groups().removeTopic(call.path("group"), call.path("topic"));
                             return admin.groups().get(call.path("group"));
                         }),
+                Operation.post(
+                                GROUP + "/pause",
+                                "Pauses a group, until it is resumed or the duration has passed. Its members wait.")
+                        .accepts(PauseBody.class)
+                        .requires(RequiredRole.LOGIN)
+                        .responds(GroupView.class, GroupResource::pause),
+                Operation.post(GROUP + "/resume", "Ends a group's pause.")
+                        .requires(RequiredRole.LOGIN)
+                        .returns(
+                                GroupView.class, (call, admin) -> admin.groups().resume(call.path("group"))),
                 Operation.get(GROUP + "/members", "Lists the connected members of a group.")
                         .requires(RequiredRole.LOGIN)
                         .returnsList(
@@ -215,6 +228,15 @@ public final class GroupResource {
             call.checkCreateOnly(() -> admin.groups().get(call.path("group")));
             return admin.groups().put(call.path("group"), change);
         });
+    }
+
+    private static void pause(HttpCall call) {
+        String duration = call.body(PauseBody.class, new PauseBody(null)).duration;
+        Long durationMs = duration == null
+                ? null
+                : TimeText.require("duration", duration, "a duration such as 10m or PT1H")
+                        .toMillis();
+        call.respond(admin -> admin.groups().pause(call.path("group"), durationMs));
     }
 
     private static void copy(HttpCall call) {

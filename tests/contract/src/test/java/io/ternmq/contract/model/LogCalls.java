@@ -514,13 +514,17 @@ final class LogCalls extends Part {
     }
 
     private void disableGroup() {
-        mq.admin().configureGroup(group, settings -> settings.enabled(false));
+        switch (random.nextInt(3)) {
+            case 0 -> mq.admin().pauseGroup(group);
+            case 1 -> mq.admin().pauseGroup(group, Duration.ofDays(365));
+            default -> mq.admin().configureGroup(group, settings -> settings.enabled(false));
+        }
         try (Receiver receiver = mq.receiver(group, topic).open()) {
             assertThat(receiver.receive(8, LEASE, BRIEFLY))
                     .as("leases of a disabled group")
                     .isEmpty();
         }
-        mq.admin().configureGroup(group, settings -> settings.enabled(true));
+        mq.admin().resumeGroup(group);
     }
 
     private void deleteGroup() {

@@ -61,7 +61,7 @@ enum Row {
     REQUEST_REPLY(Kind.GROUP),
     DEAD_LETTER_CHAIN(Kind.GROUP),
     /** Reads, resets, purges, lookups and schedules. */
-    LOG_CALLS(Kind.GROUP),
+    LOG_CALLS(Kind.GROUP, Feature.TIMED_PAUSE),
 
     STORED_QUOTA(Kind.CLIENT),
     RATE_QUOTA(Kind.CLIENT),

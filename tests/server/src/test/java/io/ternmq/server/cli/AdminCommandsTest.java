@@ -157,6 +157,29 @@ class AdminCommandsTest {
     }
 
     @Test
+    void aPauseIsShownUntilItEnds() throws Exception {
+        start();
+        tern.succeed("pub orders --body x");
+        tern.succeed("group create billing");
+        tern.succeed("group reset billing --topic orders --to earliest");
+
+        tern.succeed("group pause billing");
+        assertThat(tern.out()).isEqualTo("group billing is paused until it is resumed\n");
+        tern.succeed("group list --json");
+        assertThat(tern.out()).contains("\"paused\":\"yes\"");
+        tern.succeed("group pause billing --for 2h");
+        tern.succeed("group describe billing");
+        assertThat(tern.out()).contains("paused until 2", "AGE");
+
+        tern.succeed("group resume billing");
+        tern.succeed("sub orders --group billing --count 1");
+        tern.succeed("group resume billing");
+        assertThat(tern.out()).contains("was not paused");
+        tern.succeed("audit");
+        assertThat(tern.out()).contains("group pause billing", "group resume billing");
+    }
+
+    @Test
     void aTopicIsRemovedFromAGroup() throws Exception {
         start();
         tern.succeed("pub orders --body x --count 3");

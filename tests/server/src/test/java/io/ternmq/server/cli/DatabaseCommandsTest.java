@@ -48,7 +48,7 @@ class DatabaseCommandsTest {
         assertThat(tern.out()).startsWith("group billing: 0 members, lag 0\n");
         tern.succeed("group reset billing --topic orders --to earliest");
         tern.succeed("group list --json");
-        assertThat(tern.out()).contains("{\"group\":\"billing\",\"members\":0,\"lag\":1}");
+        assertThat(tern.out()).contains("{\"group\":\"billing\",\"members\":0,\"lag\":1,\"paused\":\"no\"}");
         redrivesADeadLetterOnce(tern, url);
         reschedulesAndCancelsDelayedMessages(tern);
         changesSettingsAndSchedules(tern);

@@ -41,6 +41,8 @@ class UsageTest {
                 "group create",
                 "group set",
                 "group remove-topic",
+                "group pause",
+                "group resume",
                 "group delete",
                 "timer list",
                 "timer move",

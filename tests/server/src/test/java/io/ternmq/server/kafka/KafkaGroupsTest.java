@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.Message;
 import io.ternmq.TernMQ;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
@@ -225,6 +226,60 @@ class KafkaGroupsTest {
                 await().untilAsserted(() ->
                         assertThat(values(first, upgraded, downgraded)).containsExactlyInAnyOrderElementsOf(sent));
             }
+        }
+    }
+
+    /** The other group's consumer has the same host, client id and partitions, so only the coordinator can tell. */
+    @ParameterizedTest
+    @EnumSource(names = {"EAGER", "COOPERATIVE", "UNIFORM"})
+    void aPauseStopsItsOwnGroupAndNoOther(Protocol protocol) throws Exception {
+        Installation at = withTopic(2);
+        List<String> sent = new ArrayList<>(send(at.setup, 0, 8));
+        try (var member = GroupConsumer.of(at.setup, topic, protocol.settings(group, "client.id=same"));
+                var twin =
+                        GroupConsumer.of(at.setup, topic, Protocol.EAGER.settings(group + "-twin", "client.id=same"))) {
+            await().until(() -> member.values.size() == 8 && twin.values.size() == 8);
+
+            at.mq.admin().pauseGroup(group);
+            sent.addAll(send(at.setup, 8, 16));
+
+            await().until(() -> twin.values.size() == 16 && member.owned().isEmpty());
+            assertThat(member.values).hasSize(8);
+            at.mq.admin().resumeGroup(group);
+            await().untilAsserted(() -> assertThat(member.values).containsExactlyInAnyOrderElementsOf(sent));
+        }
+    }
+
+    @Test
+    void aPausedMemberGetsNothingBeforeItsNextHeartbeat() throws Exception {
+        Installation at = withTopic(2);
+        List<String> sent = new ArrayList<>(send(at.setup, 0, 8));
+        String[] settings = {"group.id=" + group, "heartbeat.interval.ms=40000", "fetch.max.wait.ms=1500"};
+        try (var member = GroupConsumer.of(at.setup, topic, settings);
+                var other = GroupConsumer.of(at.setup, topic, Protocol.EAGER.settings(group + "-other"))) {
+            await().until(() -> member.values.size() == 8);
+
+            at.mq.admin().pauseGroup(group, Duration.ofHours(1));
+            sent.addAll(send(at.setup, 8, 16));
+
+            await().until(() -> other.values.size() == 16);
+            await().during(Duration.ofMillis(300)).until(() -> member.values.size() == 8);
+            at.mq.admin().pauseGroup(group, Duration.ofMillis(100));
+            await().untilAsserted(() -> assertThat(member.values).containsExactlyInAnyOrderElementsOf(sent));
+        }
+    }
+
+    @Test
+    void aConsumerSeesTheIdOfAnotherProtocolsMessage() {
+        Installation at = withTopic(1);
+        at.mq.send(Message.to(topic).id("order-42").body("two books"));
+        try (var consumer = at.setup.consumer("group.id=" + group, "auto.offset.reset=earliest")) {
+            consumer.subscribe(List.of(topic));
+            var records = await().pollInSameThread()
+                    .until(() -> consumer.poll(Duration.ofMillis(100)), found -> !found.isEmpty());
+            assertThat(records.iterator().next().headers().lastHeader("tern-id").value())
+                    .asString()
+                    .isEqualTo("order-42");
         }
     }
 

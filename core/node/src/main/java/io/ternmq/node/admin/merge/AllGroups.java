@@ -1,6 +1,7 @@
 package io.ternmq.node.admin.merge;
 
 import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.Merges;
@@ -9,6 +10,8 @@ import io.ternmq.admin.common.TopicRemoval;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The groups of all shards. */
 final class AllGroups implements GroupAdmin {
@@ -45,8 +48,31 @@ final class AllGroups implements GroupAdmin {
 
     @Override
     public GroupView put(String name, Change change) {
+        return changed(name, admin -> admin.groups().put(name, change));
+    }
+
+    /** Fails if a shard may still deliver. That shard is paused as soon as it catches up. */
+    @Override
+    public GroupView pause(String name, @Nullable Long durationMs) {
+        GroupView paused = changed(name, admin -> admin.groups().pause(name, durationMs));
+        if (!calls.missing().isEmpty()) {
+            throw new AdminException(
+                    AdminException.Kind.UNAVAILABLE,
+                    AdminException.PARTLY_DONE,
+                    "the pause is stored, but " + String.join(", ", calls.missing())
+                            + " has not confirmed it; repeat the request to make sure");
+        }
+        return paused;
+    }
+
+    @Override
+    public GroupView resume(String name) {
+        return changed(name, admin -> admin.groups().resume(name));
+    }
+
+    private GroupView changed(String name, Function<AdminAreas, GroupView> change) {
         return groups.changed(
-                groups.put(admin -> admin.groups().put(name, change)),
+                groups.put(change),
                 admin -> admin.groups().settings(name),
                 admin -> admin.groups().get(name));
     }
