@@ -116,11 +116,12 @@ abstract class AdminContract extends TopicContract {
     @Test
     void topicsAndGroupsAreDescribedAndConfigured() {
         Admin admin = mq.admin();
+        int shardCount = admin.topic(topic).orElseThrow().partitions().size();
         assertThat(admin.topicSettings(topic)).contains(new TopicSettings(1, true, true, Map.of()));
         admin.configureTopic(topic, settings -> settings.partitions(2).attribute("deduplication.window", "10m"));
         assertThat(admin.topicSettings(topic))
                 .contains(new TopicSettings(2, true, true, Map.of("deduplication.window", "10m")));
-        assertThat(admin.topic(topic).orElseThrow().partitions()).hasSize(2);
+        assertThat(admin.topic(topic).orElseThrow().partitions()).hasSize(2 * shardCount);
         assertThat(admin.configureTopic(topic, settings -> settings.attribute("deduplication.window", "")))
                 .isEqualTo(new TopicSettings(2, true, true, Map.of()));
 
@@ -179,6 +180,7 @@ abstract class AdminContract extends TopicContract {
 
     @Test
     void messagesAreBrowsedFoundAndTraced() {
+        useOnePartition();
         List<SendReceipt> receipts = mq.send(IntStream.range(0, 250)
                 .mapToObj(i -> Message.to(topic)
                         .key("k" + i % 100)

@@ -278,7 +278,7 @@ abstract class ConsumeContract {
 
     @Test
     void aReaderGoesOnWhereItsFileSays() {
-        mq.admin().putTopic(topic, 1);
+        mq.admin().putTopicWithTotal(topic, 1, Map.of());
         sent("m0", "m1");
         Path offsets = folder.resolve("offsets");
         try (Reader reader = mq.reader(topic).offsetsIn(offsets).open()) {
@@ -421,7 +421,7 @@ abstract class ConsumeContract {
     @Test
     void aReaderOfTheLatestReadsATopicThatIsMadeLaterAsAWhole() {
         try (Reader reader = mq.reader(topic).startAt(StartAt.LATEST).open()) {
-            mq.admin().putTopic(topic, 1);
+            mq.admin().putTopicWithTotal(topic, 1, Map.of());
             sent("m0", "m1");
             await().untilAsserted(() -> assertThat(texts(reader)).containsExactly("m0", "m1"));
         }
@@ -502,7 +502,7 @@ abstract class ConsumeContract {
 
     @Test
     void aRunningConsumerReadsARecreatedTopicFromItsBeginning() {
-        mq.admin().putTopic(topic, 1);
+        mq.admin().putTopicWithTotal(topic, 1, Map.of());
         List<String> received = new CopyOnWriteArrayList<>();
         Subscription consumer = broadcasting(folder.resolve("offsets"), message -> received.add(message.text()));
         sent("old", "old");
@@ -510,7 +510,7 @@ abstract class ConsumeContract {
 
         consumer.pause();
         mq.admin().deleteTopic(topic);
-        mq.admin().putTopic(topic, 1);
+        mq.admin().putTopicWithTotal(topic, 1, Map.of());
         sent("a", "b", "c");
         consumer.resume();
 
@@ -529,7 +529,7 @@ abstract class ConsumeContract {
 
     @Test
     void aTimeInTheMiddleIsWhereReadingGoesOn() {
-        mq.admin().putTopic(topic, 1);
+        mq.admin().putTopicWithTotal(topic, 1, Map.of());
         sent("m0", "m1", "m2");
         Instant between = Instant.now().plusMillis(5);
         await().until(() -> Instant.now().isAfter(between.plusMillis(5)));

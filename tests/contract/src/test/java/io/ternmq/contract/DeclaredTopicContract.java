@@ -138,7 +138,8 @@ abstract class DeclaredTopicContract extends TopicContract {
         mq.send(Message.to(topic).priority(1).body("one"));
         mq.send(Message.to(topic).priority(9).body("nine"));
 
-        List<ReceivedMessage> received = receive(3);
+        List<ReceivedMessage> received = new ArrayList<>();
+        await().until(() -> received.addAll(receive(3)) && received.size() >= 3); // a receive asks only one shard
 
         assertThat(received).extracting(ReceivedMessage::text).containsExactly("nine", "one", "none");
         assertThat(received).extracting(ReceivedMessage::priority).containsExactly(9, 1, 0);

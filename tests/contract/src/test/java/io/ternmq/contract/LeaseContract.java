@@ -60,6 +60,7 @@ abstract class LeaseContract extends TopicContract {
     /** {@code -Dternmq.backlog=1000000} runs the long form. */
     @Test
     void aStuckKeyWithALongBacklogBlocksNoOtherKey() {
+        useOnePartition();
         int backlog = Integer.getInteger("ternmq.backlog", 9_000);
         Duration patience = Duration.ofSeconds(90 + backlog / 2_000);
         Producer producer = mq.producer().timeout(LONG).open();
@@ -84,7 +85,7 @@ abstract class LeaseContract extends TopicContract {
             assertThat(mq.admin().blockedKeys(group))
                     .containsExactly(new BlockedKey("hot", stuck.message().partition(), 0, 1, backlog - 1));
 
-            mq.admin().putTopic(topic, 7);
+            mq.admin().putTopicWithTotal(topic, 7, Map.of());
             assertThat(producer.send(Message.to(topic).orderingGroup("hot").body(Integer.toString(backlog)))
                             .partition())
                     .as("the key has moved, and must wait for its parked messages")
@@ -99,6 +100,7 @@ abstract class LeaseContract extends TopicContract {
 
     @Test
     void aBlockedKeyIsListedAndContinuesAfterASkip() {
+        useOnePartition();
         for (String body : List.of("poison", "second", "third")) {
             // escaped as JSON, this is so large that a database reads it with a separate query
             String padding = "\"".repeat(body.equals("second") ? 17_000 : 1);
@@ -267,6 +269,7 @@ abstract class LeaseContract extends TopicContract {
 
     @Test
     void closingReleasesPrefetchedMessagesWhileAHandlerStillRuns() throws InterruptedException {
+        useOnePartition();
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch mayEnd = new CountDownLatch(1);
         for (int i = 0; i < 4; i++) {
@@ -348,6 +351,7 @@ abstract class LeaseContract extends TopicContract {
 
     @Test
     void whereAnOperatorSendsAGroupItGoesOnThoughItHoldsMessages() {
+        useOnePartition();
         sendEach("m", 5);
         try (Receiver receiver = mq.receiver(group, topic).open();
                 Reader operator = mq.reader(topic).group(group).open()) {

@@ -537,7 +537,7 @@ abstract class MessagingContract {
 
     @Test
     void aReaderSeeksToTheGivenPosition() {
-        mq.admin().putTopic(topic, 1);
+        mq.admin().putTopicWithTotal(topic, 1, Map.of());
         for (int i = 0; i < 10; i++) {
             mq.send(Message.to(topic).body("m" + i));
         }
@@ -586,7 +586,7 @@ abstract class MessagingContract {
 
     @Test
     void aReaderGoesOnWhereItsGroupWas() {
-        mq.admin().putTopic(topic, 1);
+        mq.admin().putTopicWithTotal(topic, 1, Map.of());
         mq.send(Message.to(topic).body("first"));
         mq.send(Message.to(topic).body("second"));
         try (Reader reader = mq.reader(topic).group(group).open()) {
@@ -734,10 +734,10 @@ abstract class MessagingContract {
 
     @Test
     void topicsAreMadeListedAndDeleted() {
-        mq.admin().putTopic(topic, 3);
+        mq.admin().putTopicWithTotal(topic, 3, Map.of());
         assertThat(mq.admin().topics()).contains(topic);
         assertThat(mq.admin().topic(topic).orElseThrow().partitions()).hasSize(3);
-        mq.admin().putTopic(topic, 5);
+        mq.admin().putTopicWithTotal(topic, 5, Map.of());
         assertThat(mq.admin().topic(topic).orElseThrow().partitions()).hasSize(5);
         mq.send(Message.to(topic).body("x").delay(Duration.ofHours(1)));
         await().untilAsserted(() ->

@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -493,7 +494,7 @@ abstract class SendContract {
     /** Stored batches share fields. The sizes and properties vary, so that batches end and fields differ. */
     @Test
     void eachMessageOfLongBatchesKeepsItsFieldsForEveryKindOfConsumer() {
-        mq.admin().putTopic(topic, 1);
+        mq.admin().putTopicWithTotal(topic, 1, Map.of());
         Random random = new Random(1);
         List<String> sent = new ArrayList<>();
         for (int count : new int[] {600, 1, 40}) {

@@ -3,6 +3,7 @@ package io.ternmq.contract;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
@@ -36,6 +37,14 @@ abstract class TopicContract {
         shared = queue().open();
         mq = PatientSends.of(shared);
         mq.admin().putTopic(topic, partitions);
+    }
+
+    /** For tests of one sequence of messages, which several shards would divide. */
+    void useOnePartition() {
+        if (mq.admin().topic(topic).orElseThrow().partitions().size() > 1) {
+            mq.admin().deleteTopic(topic);
+            mq.admin().putTopicWithTotal(topic, 1, Map.of());
+        }
     }
 
     @AfterEach

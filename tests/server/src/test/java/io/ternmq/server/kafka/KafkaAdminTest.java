@@ -49,26 +49,32 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kafka's admin client against a server with three shards. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KafkaAdminTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    private static KafkaSetup server;
-    private static Admin admin;
+    private KafkaSetup server;
+    private Admin admin;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws IOException {
-        server = KafkaSetup.server(folder, 3, "kafka.partitions=10", "log.retention-time=5h");
+    void start(@TempDir Path folder) throws IOException {
+        server = open(folder, "kafka.partitions=10", "log.retention-time=5h");
         admin = Admin.create(server.clientSettings());
     }
 
+    KafkaSetup open(Path folder, String... settings) throws IOException {
+        return KafkaSetup.server(folder, 3, settings);
+    }
+
     @AfterAll
-    static void stop() {
+    void stop() {
         admin.close();
         server.close();
     }
@@ -238,8 +244,9 @@ class KafkaAdminTest {
     @Test
     void ignoredSettingsAreNamedInTheResponse() throws Exception {
         create("tuned", 1);
+        String otherThanAMajority = server.kafkaPorts().size() == 1 ? "2" : "1";
         var configs = List.of(
-                new AlterConfigsApi.Config("min.insync.replicas", "2"),
+                new AlterConfigsApi.Config("min.insync.replicas", otherThanAMajority),
                 new AlterConfigsApi.Config("cleanup.policy", "compact,delete"),
                 new AlterConfigsApi.Config("retention.ms", "60000"));
         try (var client = new WireClient(server.kafkaPorts().get(0))) {
@@ -367,13 +374,13 @@ class KafkaAdminTest {
                 .allMatch(resource -> resource.type() == ConfigResource.Type.GROUP);
     }
 
-    private static Uuid create(String topic, int partitions) throws Exception {
+    private Uuid create(String topic, int partitions) throws Exception {
         return admin.createTopics(List.of(new NewTopic(topic, partitions, (short) 1)))
                 .topicId(topic)
                 .get();
     }
 
-    private static int partitions(String topic) throws Exception {
+    private int partitions(String topic) throws Exception {
         return admin.describeTopics(List.of(topic))
                 .allTopicNames()
                 .get()
@@ -382,7 +389,7 @@ class KafkaAdminTest {
                 .size();
     }
 
-    private static long offset(TopicPartition partition, OffsetSpec spec) {
+    private long offset(TopicPartition partition, OffsetSpec spec) {
         return admin.listOffsets(Map.of(partition, spec))
                 .partitionResult(partition)
                 .toCompletionStage()
@@ -391,20 +398,19 @@ class KafkaAdminTest {
                 .offset();
     }
 
-    private static KafkaFuture<DeletedRecords> deleteBefore(TopicPartition partition, long offset) {
+    private KafkaFuture<DeletedRecords> deleteBefore(TopicPartition partition, long offset) {
         return admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(offset)))
                 .lowWatermarks()
                 .get(partition);
     }
 
-    private static Map<String, String> configs(String topic) throws Exception {
+    private Map<String, String> configs(String topic) throws Exception {
         var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         return admin.describeConfigs(List.of(resource)).all().get().get(resource).entries().stream()
                 .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
     }
 
-    private static void alter(String topic, String name, String value, AlterConfigOp.OpType operation)
-            throws Exception {
+    private void alter(String topic, String name, String value, AlterConfigOp.OpType operation) throws Exception {
         admin.incrementalAlterConfigs(Map.of(
                         new ConfigResource(ConfigResource.Type.TOPIC, topic),
                         List.of(new AlterConfigOp(new ConfigEntry(name, value), operation))))
@@ -412,11 +418,11 @@ class KafkaAdminTest {
                 .get();
     }
 
-    private static void assertRejected(NewTopic topic, Class<? extends Throwable> type, String text) {
+    private void assertRejected(NewTopic topic, Class<? extends Throwable> type, String text) {
         assertFails(admin.createTopics(List.of(topic)).all(), type, text);
     }
 
-    private static void assertFails(KafkaFuture<?> result, Class<? extends Throwable> type, String text) {
+    private void assertFails(KafkaFuture<?> result, Class<? extends Throwable> type, String text) {
         assertThatThrownBy(result::get).cause().isInstanceOf(type).hasMessageContaining(text);
     }
 }
