@@ -43,8 +43,11 @@ final class PrefetchBudget {
     /** Throughput-based prefetch is suspended while this many bytes of bodies, keys and headers are held. */
     static final long BYTES_MAX = 16L << 20;
 
-    /** The minimum interval for measuring throughput. */
-    private static final long MEASURED_NS_MIN = 10_000_000;
+    /** The interval for measuring throughput. */
+    private static final long MEASURED_NS = 10_000_000;
+
+    /** The interval ends early after this many times the limit, so that a burst is not received in tiny batches. */
+    private static final int MEASURED_REFILLS = 4;
 
     /** In a fair group, each receive that comes in time takes one part in this many off the adaptive part. */
     private static final int FAIR_DECAY = 8;
@@ -207,8 +210,8 @@ final class PrefetchBudget {
 
     private void measure(long nowNs) {
         long elapsedNs = nowNs - measuredNs;
-        if (elapsedNs >= MEASURED_NS_MIN) {
-            long done = receivedCount - count.get();
+        long done = receivedCount - count.get();
+        if (elapsedNs >= MEASURED_NS || (elapsedNs > 0 && done - measuredDone >= (long) MEASURED_REFILLS * countMax)) {
             donePerNs = (double) (done - measuredDone) / elapsedNs;
             measuredDone = done;
             measuredNs = nowNs;

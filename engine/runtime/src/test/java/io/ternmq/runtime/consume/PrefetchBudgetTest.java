@@ -44,6 +44,13 @@ class PrefetchBudgetTest {
     }
 
     @Test
+    void aBurstIsMeasuredOnceItHasRefilledTheBudgetSeveralTimes() {
+        handle(4 * LEAST, 8);
+
+        assertThat(room()).isEqualTo(LEAST + 1_600);
+    }
+
+    @Test
     void howeverQuickHandlersAreThereIsABound() {
         handle(1_000_000, 10);
         assertThat(room()).isEqualTo(LEAST + PrefetchBudget.ADAPTIVE_MAX);
