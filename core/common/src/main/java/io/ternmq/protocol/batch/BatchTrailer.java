@@ -75,6 +75,17 @@ public final class BatchTrailer {
         }
     }
 
+    /** Returns whether one of a valid trailer's first messages has an ordering key or a lane. Allocates no items. */
+    static boolean hasFlags(byte[] bytes, int count) {
+        RecordCursor in = RecordCursor.ofFields(bytes, 1 + PREFIX_BYTES);
+        for (int i = 0; i < count; i++) {
+            if ((in.varint(Long.SIZE) & (ORDERING_MASK | LANE_FOLLOWS)) != 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private void readText(RecordCursor in, int slot) {
         if (texts.length == 0) {
             texts = new int[items.length * INTS_PER_ITEM];

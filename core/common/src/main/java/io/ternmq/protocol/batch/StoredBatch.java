@@ -116,13 +116,13 @@ public final class StoredBatch {
 
     /** Returns null for the batch of a Kafka producer. */
     public static @Nullable BatchTrailer trailer(MessageRecord record) {
-        int length = trailerBytes(record);
-        if (length == 0) {
-            return null;
-        }
-        byte[] bytes = new byte[length];
+        return trailerBytes(record) == 0 ? null : new BatchTrailer(copyOfTrailer(record), count(record));
+    }
+
+    private static byte[] copyOfTrailer(MessageRecord record) {
+        byte[] bytes = new byte[trailerBytes(record)];
         record.buffer().getBytes(record.bodyIndex() + batchBytes(record), bytes);
-        return new BatchTrailer(bytes, count(record));
+        return bytes;
     }
 
     /**
@@ -130,7 +130,8 @@ public final class StoredBatch {
      * key.
      */
     public static boolean hasOrderingKey(MessageRecord record, int first, int count) {
-        BatchTrailer trailer = trailer(record);
+        boolean hasFlags = trailerBytes(record) > 0 && BatchTrailer.hasFlags(copyOfTrailer(record), first + count);
+        BatchTrailer trailer = hasFlags ? trailer(record) : null;
         for (int i = first; trailer != null && i < first + count; i++) {
             if (trailer.isOrdered(i)) {
                 return true;

@@ -2,6 +2,7 @@ package io.ternmq.remoting.pull;
 
 import io.ternmq.protocol.member.TopicSubscription;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -10,14 +11,12 @@ import java.util.Map;
 public final class SubscriptionCache {
     static final int COUNT_MAX = 128;
 
-    private final Map<Key, TopicSubscription> byKey = new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<List<String>, TopicSubscription> byKey = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Key, TopicSubscription> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<List<String>, TopicSubscription> eldest) {
             return size() > COUNT_MAX;
         }
     };
-
-    private record Key(String topic, String expressionType, String expression) {}
 
     /** Returns the parsed subscription, with version 0. */
     public TopicSubscription get(String topic, String expressionType, String expression) {
@@ -26,7 +25,7 @@ public final class SubscriptionCache {
             return TopicSubscription.parse(topic, expressionType, expression, 0);
         }
         return byKey.computeIfAbsent(
-                new Key(topic, expressionType, expression),
+                List.of(topic, expressionType, expression),
                 key -> TopicSubscription.parse(topic, expressionType, expression, 0));
     }
 
