@@ -100,10 +100,11 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
                     ErrorCode.NOT_PERMITTED, "topic: " + JdbcNames.REPLIES + " (expected: one that is not internal)");
         }
         CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
+        long startMs = engine.clock().millis(); // the time for looking up the group is part of the wait
         CompletableFuture<Taken> taken = group(take)
                 .thenCompose(group -> members.with(
                         key(take, group),
-                        member -> lease(member, take, cancelled)
+                        member -> leaseSince(startMs, member, take, cancelled)
                                 .thenCompose(leased -> deliver(member, leased, login, group, take, cancelled))));
         EngineFailures.respond(taken, caller, callback);
         return () -> cancelled.complete(true);
@@ -132,12 +133,14 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
         return new HttpMembers.Key(take.group(), wanted.topic(), filter, group.id());
     }
 
-    private CompletableFuture<List<LeasedMessage>> lease(
-            GroupMember member, Take take, CompletableFuture<Boolean> cancelled) {
+    private CompletableFuture<List<LeasedMessage>> leaseSince(
+            long startMs, GroupMember member, Take take, CompletableFuture<Boolean> cancelled) {
         BooleanSupplier isLoaded =
                 leases.loading(take.group(), take.subscription().topic());
-        long untilMs = engine.clock().millis() + LOADING_MS_MAX;
-        return lease(member, take, take.waitMs(), cancelled)
+        long nowMs = engine.clock().millis();
+        long untilMs = nowMs + LOADING_MS_MAX;
+        long spentMs = Math.max(0, nowMs - startMs - 1); // the clock may have ticked after less than a millisecond
+        return lease(member, take, Math.max(0, take.waitMs() - spentMs), cancelled)
                 .thenCompose(leased -> orOnceLoaded(leased, member, take, isLoaded, untilMs, cancelled));
     }
 
