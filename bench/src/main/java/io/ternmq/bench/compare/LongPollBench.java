@@ -1,5 +1,7 @@
 package io.ternmq.bench.compare;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.ternmq.Reader;
 import io.ternmq.Receiver;
 import io.ternmq.TernMQ;
@@ -7,21 +9,30 @@ import io.ternmq.bench.measure.Median;
 import io.ternmq.bench.measure.Options;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
-import java.io.InputStream;
+import java.io.BufferedInputStream;
+import java.io.BufferedReader;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.PrintStream;
-import java.net.HttpURLConnection;
-import java.net.URI;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.RequestHeader;
 
 /** Measures how long after its deadline a long poll on an empty topic ends. Takes {@code --tern DIR --work DIR}. */
 public final class LongPollBench {
@@ -31,6 +42,10 @@ public final class LongPollBench {
     private static final Duration WARM_UP_WAIT = Duration.ofMillis(1);
     private static final Duration WARM_UP = Duration.ofSeconds(3);
     private static final int HTTP_PORT = 8_080;
+    private static final String CONTENT_LENGTH = "content-length:";
+
+    /** The last version that names a topic instead of its id. */
+    private static final short FETCH_VERSION = 12;
 
     private final PrintStream out;
     private final Path work;
@@ -49,7 +64,8 @@ public final class LongPollBench {
 
     public int run() throws Exception {
         Children.endWithThisProcess();
-        out.println("| ms after a deadline of " + WAIT.toMillis() + " ms | median | most |\n|---|---:|---:|");
+        out.println(
+                "| ms after a deadline of " + WAIT.toMillis() + " ms | least | median | most |\n|---|---:|---:|---:|");
         measureJava("embedded", "file:" + Directories.recreate(work.resolve("embedded-data")));
         var single = new TernMq(tern, work, Map.of());
         for (int shards : List.of(1, 3)) {
@@ -103,42 +119,54 @@ public final class LongPollBench {
         }
     }
 
+    /** Java's HTTP clients would add their own waits, such as a millisecond to probe a reused connection. */
     private void measureHttp(String queue) throws Exception {
-        measure(queue + ", HTTP", wait -> {
-            var take = URI.create("http://127.0.0.1:" + HTTP_PORT + "/api/v1/groups/http/take?topic=" + TOPIC + "&wait="
-                    + wait.toMillis() + "ms");
-            var connection = (HttpURLConnection) take.toURL().openConnection();
-            connection.setRequestMethod("POST");
-            try (InputStream response = connection.getInputStream()) {
-                response.readAllBytes();
-            }
-        });
+        try (Socket socket = connect(HTTP_PORT)) {
+            var in = new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII));
+            measure(queue + ", HTTP", wait -> {
+                String take = "POST /api/v1/groups/http/take?topic=" + TOPIC + "&wait=" + wait.toMillis()
+                        + "ms HTTP/1.1\r\nhost: 127.0.0.1\r\ncontent-length: 0\r\n\r\n";
+                socket.getOutputStream().write(take.getBytes(US_ASCII));
+                String status = in.readLine();
+                if (!"HTTP/1.1 200 OK".equals(status)) {
+                    throw new IOException("status: " + status + " (expected: 200)");
+                }
+                int length = 0;
+                for (String header = in.readLine(); !header.isEmpty(); header = in.readLine()) {
+                    if (header.toLowerCase(Locale.ROOT).startsWith(CONTENT_LENGTH)) {
+                        length = Integer.parseInt(
+                                header.substring(CONTENT_LENGTH.length()).trim());
+                    }
+                }
+                long unused = in.skip(length);
+            });
+        }
     }
 
+    /** Kafka's consumer hides when a fetch ends, so this sends the request itself. */
     private void measureKafka(String queue) throws Exception {
-        try (var warmUp = kafkaConsumer(WARM_UP_WAIT);
-                var measured = kafkaConsumer(WAIT)) {
-            measure(queue + ", Kafka", wait -> awaitFetch(wait.equals(WAIT) ? measured : warmUp));
+        try (Socket socket = connect(Ports.KAFKA)) {
+            var in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+            var header = new RequestHeader(ApiKeys.FETCH, FETCH_VERSION, "long-polls", 0);
+            var partitions = Map.of(
+                    new TopicPartition(TOPIC, 0),
+                    new FetchRequest.PartitionData(Uuid.ZERO_UUID, 0, 0, 1 << 20, Optional.empty()));
+            measure(queue + ", Kafka", wait -> {
+                ByteBuffer fetch = FetchRequest.Builder.forConsumer(FETCH_VERSION, (int) wait.toMillis(), 1, partitions)
+                        .build(FETCH_VERSION)
+                        .serializeWithHeader(header);
+                var frame = ByteBuffer.allocate(Integer.BYTES + fetch.remaining());
+                socket.getOutputStream()
+                        .write(frame.putInt(fetch.remaining()).put(fetch).array());
+                in.skipNBytes(in.readInt());
+            });
         }
     }
 
-    private static KafkaConsumer<byte[], byte[]> kafkaConsumer(Duration wait) {
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", "127.0.0.1:" + Ports.KAFKA, "fetch.max.wait.ms", (int) wait.toMillis());
-        var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
-        consumer.assign(List.of(new TopicPartition(TOPIC, 0), new TopicPartition(TOPIC, 1)));
-        return consumer;
-    }
-
-    /** The consumer hides its fetches, so one has ended when its count of responses has risen. */
-    private static void awaitFetch(KafkaConsumer<?, ?> consumer) {
-        var fetches = consumer.metrics().values().stream()
-                .filter(metric -> metric.metricName().name().equals("fetch-total"))
-                .findFirst()
-                .orElseThrow();
-        for (Object before = fetches.metricValue(); before.equals(fetches.metricValue()); ) {
-            consumer.poll(Duration.ZERO);
-        }
+    private static Socket connect(int port) throws IOException {
+        var socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        socket.setTcpNoDelay(true);
+        return socket;
     }
 
     private void measure(String name, Poll poll) throws Exception {
@@ -151,7 +179,7 @@ public final class LongPollBench {
             poll.run(WAIT);
             lateMs[Math.max(0, i)] = (System.nanoTime() - startNanos - WAIT.toNanos()) / 1e6;
         }
-        double most = Arrays.stream(lateMs).max().orElseThrow();
-        out.printf(Locale.ROOT, "| %s | %.1f | %.1f |%n", name, Median.of(lateMs), most);
+        DoubleSummaryStatistics late = Arrays.stream(lateMs).summaryStatistics();
+        out.printf(Locale.ROOT, "| %s | %.1f | %.1f | %.1f |%n", name, late.getMin(), Median.of(lateMs), late.getMax());
     }
 }

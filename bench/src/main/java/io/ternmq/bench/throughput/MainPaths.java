@@ -31,6 +31,7 @@ public final class MainPaths implements AutoCloseable {
     private static final byte[] SMALL = new byte[100];
     private static final byte[] LARGE = new byte[1_024];
     private static final int CHUNK = 10_000;
+    private static final int READ_COUNT = 1_024;
     private static final int BACKLOG = 100_000;
     private static final int HTTP_THREADS = 4;
     private static final String SENT = "sent";
@@ -140,7 +141,7 @@ public final class MainPaths implements AutoCloseable {
     private void readBacklog() {
         try (Reader reader = mq.reader(MESSAGES).startAt(StartAt.EARLIEST).open()) {
             for (int left = BACKLOG; left > 0; ) {
-                int count = reader.read(CHUNK, Duration.ofSeconds(ThroughputClient.TIMEOUT_S))
+                int count = reader.read(READ_COUNT, Duration.ofSeconds(ThroughputClient.TIMEOUT_S))
                         .size();
                 if (count == 0) {
                     throw new IllegalStateException(MESSAGES + ": " + left + " messages are missing");
