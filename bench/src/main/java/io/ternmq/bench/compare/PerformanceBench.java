@@ -27,7 +27,8 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class PerformanceBench {
     private static final List<String> PARTS =
             List.of("latency", "events", "rocketmq-client", "mqtt", "fair", "database", "embedded");
-    private static final List<String> SERVERS = List.of("ternmq", "kafka", "rocketmq", "mosquitto");
+    private static final String KAFKA_WITH_FSYNC = "kafka-fsync";
+    private static final List<String> SERVERS = List.of("ternmq", "kafka", KAFKA_WITH_FSYNC, "rocketmq", "mosquitto");
     private static final int QUICK_DIVISOR = 25;
     private static final int DEVICES = 1_000;
 
@@ -132,6 +133,13 @@ public final class PerformanceBench {
                                 "",
                                 kafka.dataDirectory(),
                                 () -> kafka.start(nodes, List.of())),
+                        new ServerSet(
+                                KAFKA_WITH_FSYNC,
+                                nodes,
+                                kafkaAddress,
+                                "",
+                                kafka.dataDirectory(),
+                                () -> kafka.start(nodes, List.of("log.flush.interval.messages=1"))),
                         new ServerSet("rocketmq", nodes, "", nameServer, work, () -> peer.start(Flush.SYNC)))
                 .stream()
                 .filter(set -> servers.contains(set.product))
@@ -146,7 +154,7 @@ public final class PerformanceBench {
 
     /** Compiles this JVM's client against a server that is then discarded, so that a cold window shows the server. */
     private void warmUpClient(ServerSet set) throws InterruptedException {
-        if (set.kafkaAddress.isEmpty() || isQuick) {
+        if (set.kafkaAddress.isEmpty() || set.product.equals(KAFKA_WITH_FSYNC) || isQuick) {
             return;
         }
         with(
@@ -164,7 +172,8 @@ public final class PerformanceBench {
     private void measure(List<ServerSet> sets) throws InterruptedException {
         for (ServerSet set : sets) {
             boolean hasLatency = parts.contains("latency") && !set.kafkaAddress.isEmpty();
-            boolean hasEvents = parts.contains("events") && !set.kafkaAddress.isEmpty();
+            boolean hasEvents =
+                    parts.contains("events") && !set.kafkaAddress.isEmpty() && !set.product.equals(KAFKA_WITH_FSYNC);
             boolean hasSends = parts.contains("rocketmq-client") && !set.rocketMqAddress.isEmpty();
             if (!hasLatency && !hasEvents && !hasSends) {
                 continue;

@@ -35,24 +35,30 @@ final class PerformanceTables {
     /** Returns Markdown, with a dash for each value that was not measured. */
     static List<String> lines(Results results) {
         var tables = new PerformanceTables(results);
-        tables.withKafkaClient();
+        tables.latency("one server", 1);
+        tables.latency("three nodes", 3);
+        tables.events();
         tables.withRocketMqClient();
         tables.footprint();
         tables.others();
         return tables.lines;
     }
 
-    private void withKafkaClient() {
-        List<Column> columns = besidePeer("Kafka", "kafka");
-        columns.add(ratio("3 nodes to 1", columns.get(3), columns.get(0)));
+    private void latency(String title, int nodes) {
+        Column ours = of("TernMQ", "ternmq-" + nodes);
+        Column withFsync = of("Kafka with fsync", "kafka-fsync-" + nodes);
+        Column without = of("Kafka without", "kafka-" + nodes);
         table(
-                "1,000 records/s",
-                columns,
+                title,
+                List.of(ours, withFsync, ratio("ratio", ours, withFsync), without, ratio("ratio", ours, without)),
                 new Row("median, ms", "warm", "p50_ms"),
                 new Row("p99, ms", "warm", "p99_ms"),
                 new Row("p99 of the first 10 s, ms", "cold", "p99_ms"),
                 new Row("server CPU, µs/record", "warm", "server_us"),
                 new Row("… of which JIT compiler", "warm", "jit_us"));
+    }
+
+    private void events() {
         table(
                 "events",
                 besidePeer("Kafka", "kafka"),

@@ -30,9 +30,7 @@ final class PerformanceTablesTest {
         var results = new Results(directory);
         results.add("warm", "ternmq-1", new JsonLine().put("server_us", 400.4));
         results.add("warm", "kafka-1", new JsonLine().put("server_us", 800.8));
-        results.add("warm", "ternmq-3", new JsonLine().put("server_us", 1_201.2));
 
-        assertThat(PerformanceTables.lines(results))
-                .contains("| server CPU, µs/record | 400 | 801 | 0.50 × | 1,200 | - | - | 3.00 × |");
+        assertThat(PerformanceTables.lines(results)).contains("| server CPU, µs/record | 400 | - | - | 801 | 0.50 × |");
     }
 }
