@@ -130,6 +130,40 @@ public interface Admin {
     }
 
     /**
+     * Returns what {@link #purgeTopic(String)} would delete now, without deleting it.
+     *
+     * @param name the topic name
+     * @return the plan
+     * @throws InvalidRequestException if the topic does not exist
+     */
+    default TopicPurge planPurge(String name) {
+        throw unsupported("planPurge");
+    }
+
+    /**
+     * Like {@link #purgeTopic(String)}, but the messages that have arrived since the plan stay.
+     *
+     * @param plan a result of {@link #planPurge}
+     * @return the number of deleted messages
+     */
+    default long purgeTopic(TopicPurge plan) {
+        throw unsupported("purgeTopic");
+    }
+
+    /**
+     * Counts the messages that a change of a topic's retention would delete at once. The count is exact for a time, and
+     * an estimate for a size and for {@code consumed}.
+     *
+     * @param name the topic name
+     * @param attributes such as {@code retention.time}; an empty value removes one
+     * @return the number of messages
+     * @throws InvalidRequestException if the topic does not exist, or a value is invalid
+     */
+    default long previewRetention(String name, Map<String, String> attributes) {
+        throw unsupported("previewRetention");
+    }
+
+    /**
      * Lists the consumer groups.
      *
      * @return the sorted names
@@ -357,6 +391,33 @@ public interface Admin {
      */
     default ResetEffect reset(String group, Partition partition, long offset) {
         throw unsupported("reset");
+    }
+
+    /**
+     * Moves a group to exactly these offsets. Running consumers continue from there.
+     *
+     * @param group the consumer group
+     * @param topic the topic
+     * @param offsets by the partition's {@linkplain #partitionNumbers number}; at least one; other partitions stay
+     * @return what the reset has changed, and how to undo it
+     * @throws InvalidRequestException if a partition does not exist, or an offset is outside it; nothing has moved then
+     */
+    default OffsetChange reset(String group, String topic, Map<Integer, Long> offsets) {
+        throw unsupported("reset");
+    }
+
+    /**
+     * Like {@link #previewReset(String, String, Instant)}, with the offsets. A {@linkplain #reset(String, String, Map)
+     * reset to those} skips no message that has arrived since.
+     *
+     * @param group the consumer group
+     * @param topic the topic
+     * @param time {@link Instant#MIN} for the oldest message, {@link Instant#MAX} for the end, or any time between
+     * @return the plan
+     * @throws InvalidRequestException if the group or the topic does not exist
+     */
+    default OffsetChange planReset(String group, String topic, Instant time) {
+        throw unsupported("planReset");
     }
 
     /**

@@ -21,6 +21,13 @@ public interface AccountAdmin {
     @Requires(Role.ADMIN)
     AccountView put(String name, AccountChange change, Mode mode);
 
+    /**
+     * Returns which of {@code password} and {@code secret} a {@link #put} would change. Throws if the change is invalid
+     * in itself. Changes nothing.
+     */
+    @Requires(Role.ADMIN)
+    List<String> changedCredentials(String name, AccountChange change);
+
     /** Like {@link #put} for each user in turn, but stores all of them or none. */
     @Audited(
             value = "user import",

@@ -29,6 +29,13 @@ public interface AlertAdmin {
     @Audited(value = "alert channel set", parameters = "subject")
     ChannelStatus putChannel(String name, ChannelChange change);
 
+    /** Returns what {@link #putChannel} would store, or throws as that would. Changes nothing. */
+    @Requires(Role.OPERATOR)
+    ChannelPreview previewChannel(String name, ChannelChange change);
+
+    /** @param changedSecrets which of {@code url} and {@code secret} would change, since the status hides both */
+    record ChannelPreview(ChannelStatus status, List<String> changedSecrets) {}
+
     /** Throws if a rule references the channel. */
     @Audited("alert channel delete")
     ChannelStatus deleteChannel(String name);

@@ -4,6 +4,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import java.util.Map;
 
 /** Marks an operation as a change. It is written to the audit log and, by default, needs the operator role. */
 @Retention(RetentionPolicy.RUNTIME)
@@ -18,4 +19,12 @@ public @interface Audited {
      * is empty or not listed is left out of the entry.
      */
     String[] parameters() default {"subject", "*"};
+
+    /** The name under which the result appears in the audit entry; {@code *} for a {@link Result}; empty for none. */
+    String result() default "";
+
+    /** A result with the real counts of a change, and the old values that are needed to undo it. */
+    interface Result {
+        Map<String, String> auditDetails();
+    }
 }

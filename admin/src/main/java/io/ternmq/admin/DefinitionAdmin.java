@@ -24,6 +24,9 @@ public interface DefinitionAdmin {
             parameters = {})
     Imported load(Document document);
 
+    /** Throws if {@link #load} would reject one of the topics, groups or schedules. Changes nothing. */
+    void check(Document document);
+
     record Document(
             int version,
             List<TopicDefinition> topics,

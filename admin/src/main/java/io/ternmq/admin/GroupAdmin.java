@@ -41,7 +41,7 @@ public interface GroupAdmin {
     GroupView resume(@Name(Name.Of.GROUP) String name);
 
     /** Deletes a group and its offsets, but not its dead letters, and returns its last state. */
-    @Audited("group delete")
+    @Audited(value = "group delete", result = "*")
     @Requires(Role.APPLICATION)
     GroupView delete(@Name(Name.Of.GROUP) String name);
 
@@ -60,7 +60,8 @@ public interface GroupAdmin {
      */
     @Audited(
             value = "group remove-topic",
-            parameters = {"subject", "topic"})
+            parameters = {"subject", "topic"},
+            result = "unconsumed")
     @Requires(Role.APPLICATION)
     long removeTopic(@Name(Name.Of.GROUP) String name, @Name String topic);
 

@@ -1,7 +1,11 @@
 package io.ternmq.admin;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +34,8 @@ public record GroupView(
         List<String> retryDelays,
         Map<String, String> attributes,
         List<TopicProgress> topics,
-        @Nullable KafkaGroup kafka) {
+        @Nullable KafkaGroup kafka)
+        implements Audited.Result {
 
     /** For a group that no Kafka client has joined. */
     public GroupView(
@@ -85,6 +90,14 @@ public record GroupView(
                 kafka == null ? other.kafka : kafka);
     }
 
+    @Override
+    public Map<String, String> auditDetails() {
+        String offsets = topics.stream()
+                .map(each -> NameEscaping.unescape(each.topic) + " " + NumberedOffset.format(each.offsets()))
+                .collect(Collectors.joining("; "));
+        return new TreeMap<>(Map.of("unconsumed", Long.toString(lagMessages), "offsets", offsets));
+    }
+
     /**
      * @param state as Kafka names it, such as {@code Stable}
      * @param protocol {@code classic} or {@code consumer}
@@ -104,6 +117,17 @@ public record GroupView(
             long lagSeconds,
             @Nullable String filter,
             @Nullable List<PartitionProgress> partitions) {
+        /** Returns the committed offsets, to which a reset can return. */
+        public List<NumberedOffset> offsets() {
+            List<NumberedOffset> all = new ArrayList<>();
+            for (PartitionProgress each : Objects.requireNonNullElse(partitions, List.<PartitionProgress>of())) {
+                if (each.offset != null && each.partitionNumber != null) {
+                    all.add(new NumberedOffset(each.partitionNumber, each.offset));
+                }
+            }
+            return all;
+        }
+
         TopicProgress merge(TopicProgress other) {
             return new TopicProgress(
                     topic,

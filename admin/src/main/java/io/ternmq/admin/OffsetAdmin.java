@@ -1,9 +1,13 @@
 package io.ternmq.admin;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +24,7 @@ public interface OffsetAdmin {
      * Resets a group's offsets and notifies its members. Throws if pull consumers are connected, because they would
      * ignore the reset.
      */
-    @Audited("group reset")
+    @Audited(value = "group reset", result = "*")
     @Requires(Role.APPLICATION)
     Reset reset(@Name(Name.Of.GROUP) String group, Target target);
 
@@ -32,7 +36,8 @@ public interface OffsetAdmin {
      */
     @Audited(
             value = "group reset",
-            parameters = {"subject", "*", "maySkip"})
+            parameters = {"subject", "*", "maySkip"},
+            result = "*")
     @Requires(Role.APPLICATION)
     Reset forceReset(@Name(Name.Of.GROUP) String group, Target target, boolean maySkip);
 
@@ -92,6 +97,12 @@ public interface OffsetAdmin {
             parameters = {"subject", "topic", "partition", "offset"})
     void skip(@Name(Name.Of.GROUP) String group, @Name String topic, int partition, long offset);
 
+    /** Returns the message that {@link #skip} would skip, or throws as that would. */
+    Skip previewSkip(@Name(Name.Of.GROUP) String group, @Name String topic, int partition, long offset);
+
+    /** @param attempts how often the group has received the message; 0 if it is not in flight */
+    record Skip(long offset, int attempts) {}
+
     enum Edge {
         /** The oldest retained message. */
         EARLIEST,
@@ -100,24 +111,43 @@ public interface OffsetAdmin {
     }
 
     /**
-     * The target of a reset. Exactly one of edge, time and offset must be given.
+     * The target of a reset. Exactly one of edge, time, offset and offsets must be given.
      *
      * @param partition null for all
      * @param time resets to the first message stored at or after this time
      * @param offset requires a partition
+     * @param offsets moves only these partitions; this is how a preview is carried out, and how a reset is undone
      */
     record Target(
             @Name String topic,
             @Nullable Integer partition,
             @Nullable Edge edge,
             @Nullable Instant time,
-            @Nullable Long offset) {
+            @Nullable Long offset,
+            @Nullable List<NumberedOffset> offsets) {
+        public Target(
+                String topic,
+                @Nullable Integer partition,
+                @Nullable Edge edge,
+                @Nullable Instant time,
+                @Nullable Long offset) {
+            this(topic, partition, edge, time, offset, null);
+        }
+
+        public static Target of(String topic, List<NumberedOffset> offsets) {
+            return new Target(topic, null, null, null, null, offsets);
+        }
+
         public Target {
-            long targetCount = Stream.<@Nullable Object>of(edge, time, offset)
+            if (offsets != null && (offsets.isEmpty() || partition != null)) {
+                throw AdminException.invalid("offsets: " + offsets.size() + " (expected: 1 or more, and no partition)");
+            }
+            long targetCount = Stream.<@Nullable Object>of(edge, time, offset, offsets)
                     .filter(Objects::nonNull)
                     .count();
             if (targetCount != 1) {
-                throw AdminException.invalid("to, time, offset: " + targetCount + " of them (expected: exactly one)");
+                throw AdminException.invalid(
+                        "to, time, offset, offsets: " + targetCount + " of them (expected: exactly one)");
             }
             if (offset != null && partition == null) {
                 throw AdminException.invalid("partition: none (expected: one, since there is an offset)");
@@ -136,7 +166,39 @@ public interface OffsetAdmin {
             long again,
             long skipped,
             boolean isDone,
-            List<PartitionReset> partitions) {
+            List<PartitionReset> partitions)
+            implements Audited.Result {
+        /** Returns the target of a reset that does exactly this. */
+        public List<NumberedOffset> offsets() {
+            return numbered(PartitionReset::to);
+        }
+
+        /** Returns the target of a reset that undoes this one. */
+        public List<NumberedOffset> undoOffsets() {
+            return numbered(PartitionReset::undo);
+        }
+
+        private List<NumberedOffset> numbered(Function<PartitionReset, @Nullable Long> offset) {
+            List<NumberedOffset> all = new ArrayList<>();
+            for (PartitionReset each : partitions) {
+                Long value = offset.apply(each);
+                if (value != null && each.partitionNumber() != null) {
+                    all.add(new NumberedOffset(each.partitionNumber(), value));
+                }
+            }
+            return all;
+        }
+
+        @Override
+        public Map<String, String> auditDetails() {
+            Map<String, String> details = new LinkedHashMap<>();
+            details.put("again", Long.toString(again));
+            details.put("skipped", Long.toString(skipped));
+            details.put("offsets", NumberedOffset.format(offsets()));
+            details.put("undo", NumberedOffset.format(undoOffsets()));
+            return details;
+        }
+
         public Reset merge(Reset other) {
             return new Reset(
                     group,
@@ -148,13 +210,18 @@ public interface OffsetAdmin {
         }
     }
 
-    /** @param from the previous committed offset; null if there was none */
+    /**
+     * @param from the previous committed offset; null if there was none
+     * @param undo the offset that undoes the reset: the previous one, or else the first; null from version 0.5
+     */
     record PartitionReset(
             int partition,
             @Nullable Long from,
             long to,
             @Nullable String broker,
-            @Nullable Integer partitionNumber) implements InPartition {}
+            @Nullable Integer partitionNumber,
+            @Nullable Long undo)
+            implements InPartition {}
 
     /**
      * Every message before {@code next} is acknowledged, except the pending ones. Without pending messages only the

@@ -88,7 +88,7 @@ public interface TopicAdmin {
     TopicView update(@Name String name, Change change);
 
     /** Deletes a topic with its messages and committed offsets, and returns its last state. */
-    @Audited("topic delete")
+    @Audited(value = "topic delete", result = "*")
     @Requires(Role.APPLICATION)
     TopicView delete(@Name String name);
 
@@ -101,9 +101,24 @@ public interface TopicAdmin {
      * Deletes a topic's stored messages and returns their number. The topic, its offsets, its delayed messages and its
      * groups' retry topics and dead letters stay.
      */
-    @Audited("topic purge")
+    @Audited(value = "topic purge", result = "purged")
     @Requires(Role.APPLICATION)
     long purge(@Name String name);
+
+    /**
+     * Like {@link #purge}, for only the messages before these offsets, so that later ones stay. A partition without an
+     * offset stays as it is.
+     */
+    @Audited(
+            value = "topic purge",
+            parameters = {"subject", "before"},
+            result = "purged")
+    @Requires(Role.APPLICATION)
+    long purgeWithin(@Name String name, List<NumberedOffset> ends);
+
+    /** Returns the number of retained messages that were stored more than this many milliseconds ago. */
+    @Requires(Role.APPLICATION)
+    long countOlder(@Name String name, long ageMs);
 
     /**
      * Deletes the messages of one shard's partition before an offset, and returns the partition's first offset.

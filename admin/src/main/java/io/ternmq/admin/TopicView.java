@@ -1,6 +1,7 @@
 package io.ternmq.admin;
 
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * A topic.
@@ -31,7 +32,8 @@ public record TopicView(
         boolean readable,
         boolean writable,
         Map<String, String> attributes,
-        int totalPartitions) {
+        int totalPartitions)
+        implements Audited.Result {
 
     /** For a queue with one shard. */
     public TopicView(
@@ -84,5 +86,13 @@ public record TopicView(
                 writable,
                 attributes,
                 totalPartitions == 0 ? other.totalPartitions : totalPartitions);
+    }
+
+    @Override
+    public Map<String, String> auditDetails() {
+        return new TreeMap<>(Map.of(
+                "messages", Long.toString(messages),
+                "partitions", Integer.toString(totalPartitions),
+                "attributes", new TreeMap<>(attributes).toString()));
     }
 }

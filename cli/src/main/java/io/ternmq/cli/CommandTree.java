@@ -71,6 +71,13 @@ final class CommandTree {
         commands.put("outbox", () -> outbox(arguments));
         commands.put("transaction", () -> OperatorCommandFactory.transaction(context));
         commands.put("mqtt", () -> OperatorCommandFactory.mqtt(context));
+        commands.put(
+                "definitions",
+                () -> family(
+                        "Exports the topics, groups, schedules, alerts, users and quotas.",
+                        context.serverParts().definitions(context),
+                        arguments));
+        commands.put("apply", () -> context.serverParts().apply(context));
         commands.put("copy", () -> OperatorCommandFactory.copy(context));
         commands.put("backup", () -> context.serverParts().backup(context));
         commands.put("restore", () -> context.serverParts().restore(context));

@@ -39,6 +39,9 @@ public record DefinitionRules(
 
         TopicAdmin.Purpose purpose(String topic);
 
+        /** Throws if one of the definitions is invalid. */
+        void check(List<TopicDefinition> topics, List<GroupDefinition> groups);
+
         /** Stores the definitions as {@link #merged} returns them, or none of them if one is rejected. */
         void put(List<TopicDefinition> topics, List<GroupDefinition> groups);
     }
@@ -55,7 +58,12 @@ public record DefinitionRules(
     }
 
     @Override
-    public Imported load(Document document) {
+    public void check(Document document) {
+        checkBesideStorage(document);
+        storage.check(document.topics(), document.groups());
+    }
+
+    private void checkBesideStorage(Document document) {
         document.check();
         checkSchedules.accept(document.schedules());
         for (TopicDefinition topic : document.topics()) {
@@ -64,6 +72,11 @@ public record DefinitionRules(
             }
         }
         requireOneCount(document.topics());
+    }
+
+    @Override
+    public Imported load(Document document) {
+        checkBesideStorage(document);
         List<String> skipped = new ArrayList<>();
         storage.put(document.topics(), keepingPauses(document.groups(), skipped));
         Map<String, ScheduleAdmin.Schedule> known = schedules.get().stream()
@@ -162,7 +175,7 @@ public record DefinitionRules(
                 group.ordered(),
                 group.retriesMax(),
                 retryDelaysMs,
-                group.attributes());
+                GroupPause.shown(false, group.attributes()));
     }
 
     /**

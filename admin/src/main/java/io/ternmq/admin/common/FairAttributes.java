@@ -88,4 +88,9 @@ public final class FairAttributes {
                         + " bytes (expected: at most " + KEY_RULES_MAX + " in " + BYTES_MAX + " bytes)"
                 : null;
     }
+
+    /** Returns whether an attribute is the pause of one key. */
+    public static boolean isPause(String name) {
+        return name.startsWith(FairSetting.PAUSED.attribute(""));
+    }
 }

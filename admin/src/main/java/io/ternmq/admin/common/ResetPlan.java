@@ -1,6 +1,7 @@
 package io.ternmq.admin.common;
 
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.NumberedOffset;
 import io.ternmq.admin.OffsetAdmin.Edge;
 import io.ternmq.admin.OffsetAdmin.PartitionReset;
 import io.ternmq.admin.OffsetAdmin.Reset;
@@ -10,7 +11,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,9 +84,15 @@ public record ResetPlan(Reset preview, Map<Integer, Long> offsets) {
         Map<Integer, Long> offsets = new LinkedHashMap<>();
         long again = 0;
         long skipped = 0;
+        Map<Integer, Long> named = named(target, positions);
         for (Position position : positions) {
             Long from = position.committed;
-            long to = atTime.getOrDefault(position.partition, offset(position, target));
+            Long wanted = position.partitionNumber == null ? null : named.get(position.partitionNumber);
+            if (wanted == null && target.offsets() != null) {
+                continue;
+            }
+            long to = atTime.getOrDefault(
+                    position.partition, offset(position, target, wanted == null ? target.offset() : wanted));
             if (!maySkip && from != null && from < to) {
                 to = from;
             } else {
@@ -91,19 +100,30 @@ public record ResetPlan(Reset preview, Map<Integer, Long> offsets) {
                 skipped += position.waitingBefore(to);
                 offsets.put(position.partition, to);
             }
-            partitions.add(new PartitionReset(position.partition, from, to, position.broker, position.partitionNumber));
+            long undo = from == null ? position.begin : Math.max(position.begin, Math.min(from, position.end));
+            partitions.add(
+                    new PartitionReset(position.partition, from, to, position.broker, position.partitionNumber, undo));
         }
         return new ResetPlan(new Reset(group, target.topic(), again, skipped, false, partitions), offsets);
     }
 
-    private static long offset(Position position, Target target) {
-        Long offset = target.offset();
+    /** One of several shards cannot tell which partitions the others have. */
+    private static Map<Integer, Long> named(Target target, List<Position> positions) {
+        List<NumberedOffset> offsets = Objects.requireNonNullElse(target.offsets(), List.of());
+        if (positions.stream().allMatch(position -> position.broker == null)) {
+            NumberedOffset.requireKnown(
+                    offsets, positions.stream().map(Position::partitionNumber).collect(Collectors.toSet()));
+        }
+        return NumberedOffset.byPartition(offsets);
+    }
+
+    private static long offset(Position position, Target target, @Nullable Long offset) {
         if (offset == null) {
             return target.edge() == Edge.EARLIEST ? position.begin : position.end;
         }
         if (offset < position.begin || offset > position.end) {
-            throw AdminException.invalid(
-                    "offset: " + offset + " (expected: " + position.begin + ".." + position.end + ")");
+            throw AdminException.invalid("offset: " + offset + " (expected: " + position.begin + ".." + position.end
+                    + (target.offsets() == null ? "" : " in partition " + position.partitionNumber) + ")");
         }
         return offset;
     }

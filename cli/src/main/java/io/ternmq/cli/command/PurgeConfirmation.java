@@ -26,7 +26,11 @@ public final class PurgeConfirmation {
 
     /** Asks only on a terminal, for a command that scripts have always run without the option. */
     public boolean isConfirmedOnTerminal(CommandContext context, String what) throws IOException {
-        return yes || !context.console().terminal() || ask(context, what, "nothing was deleted");
+        return !asksOnTerminal(context) || ask(context, what, "nothing was deleted");
+    }
+
+    public boolean asksOnTerminal(CommandContext context) {
+        return !yes && context.console().terminal();
     }
 
     private static boolean ask(CommandContext context, String what, String declined) throws IOException {

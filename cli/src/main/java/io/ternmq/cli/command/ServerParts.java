@@ -26,6 +26,10 @@ public interface ServerParts {
 
     Map<String, Supplier<CommandLine>> standby(CommandContext context);
 
+    Map<String, Supplier<CommandLine>> definitions(CommandContext context);
+
+    CommandLine apply(CommandContext context);
+
     CommandLine version(CommandContext context);
 
     /** Inspects a data directory on this machine, and the certificates that a server's configuration file names. */

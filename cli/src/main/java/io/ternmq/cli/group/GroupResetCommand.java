@@ -1,11 +1,13 @@
 package io.ternmq.cli.group;
 
+import io.ternmq.admin.NumberedOffset;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.cli.argument.NameArguments;
 import io.ternmq.cli.argument.TimeArgument;
 import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.command.DryRun;
 import io.ternmq.cli.command.Lookups;
 import io.ternmq.cli.command.QueueCommand;
 import io.ternmq.cli.terminal.ExitStatus;
@@ -14,9 +16,12 @@ import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.client.json.JsonText;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -24,13 +29,14 @@ import picocli.CommandLine.Parameters;
         name = "reset",
         description = {
             "Resets a group's offsets in a topic, including for connected consumers.",
-            "With --json it prints an object: group, topic, queues (objects: partition, broker, queue, previous, offset).",
+            "With --json it prints an object: group, topic, queues (objects: partition, broker, queue, previous, offset), again, skipped, dryRun, and offsets and undo (both for --offsets).",
             "The previous offset is -1 if the group had none."
         },
         footer = {
             "  tern group reset billing --topic orders --to earliest",
             "  tern group reset billing --topic orders --to '1h ago'",
-            "  tern group reset billing --topic orders --partition 4 --offset 1187"
+            "  tern group reset billing --topic orders --partition 4 --offset 1187",
+            "  tern group reset billing --topic orders --offsets 0=1187,1=940"
         })
 final class GroupResetCommand extends QueueCommand {
 
@@ -53,8 +59,14 @@ final class GroupResetCommand extends QueueCommand {
     @Option(names = "--partition", paramLabel = "N", description = "only this partition, numbered across all shards")
     private @Nullable Integer partition;
 
-    @Option(names = "--dry-run", description = "prints the old and new offsets, and changes nothing")
-    private boolean isDryRun;
+    @Option(
+            names = "--offsets",
+            paramLabel = "P=N,...",
+            description = "new position in each of these partitions, as a dry run or an earlier reset prints it")
+    private @Nullable String offsets;
+
+    @Mixin
+    private final DryRun dryRun = new DryRun();
 
     GroupResetCommand(CommandContext context) {
         super(context);
@@ -64,10 +76,15 @@ final class GroupResetCommand extends QueueCommand {
     public Integer call() {
         NameArguments.checkGroup(group);
         NameArguments.checkTopic(topic);
-        if ((to == null) == (offset == null)) {
+        if (offsets != null && (to != null || offset != null || partition != null)) {
+            throw new UsageException(
+                    "--offsets: " + offsets + " (expected: none beside --to, --offset or --partition)");
+        }
+        if (offsets == null && (to == null) == (offset == null)) {
             throw new UsageException(
                     "--to and --offset: " + (to == null ? "neither" : "both") + " (expected: one of them)");
         }
+        List<NumberedOffset> exact = offsets == null ? null : DryRun.offsets("--offsets", offsets);
         if (offset != null && partition == null) {
             throw new UsageException("--partition: none (expected: one, since there is an offset)");
         }
@@ -81,18 +98,24 @@ final class GroupResetCommand extends QueueCommand {
         return server.administer(context, admin -> {
             String name = Lookups.topic(admin, topic).name();
             NumberedPartition only = partition == null ? null : NumberedPartition.find(admin, name, partition);
-            var target = new OffsetAdmin.Target(name, only == null ? null : only.queueId(), edge, time, offset);
-            OffsetAdmin offsets = (only == null ? admin : only.shard()).offsets();
+            var target = new OffsetAdmin.Target(name, only == null ? null : only.queueId(), edge, time, offset, exact);
+            OffsetAdmin scope = (only == null ? admin : only.shard()).offsets();
             OffsetAdmin.Reset reset =
-                    isDryRun ? offsets.preview(group, target) : offsets.forceReset(group, target, true);
+                    dryRun.isSet() ? scope.preview(group, target) : scope.forceReset(group, target, true);
             print(admin, reset);
             context.out().flush();
             String since = time == null
                     ? ""
                     : " with the messages stored since " + TimeArgument.describe(time.toEpochMilli(), nowMs);
             context.err()
-                    .println("group " + group + (isDryRun ? " would resume" : " resumes") + " in topic " + topic + since
-                            + ": " + reset.again() + " messages again, " + reset.skipped() + " skipped");
+                    .println("group " + group + (dryRun.isSet() ? " would resume" : " resumes") + " in topic " + topic
+                            + since + ": " + reset.again() + " messages again, " + reset.skipped() + " skipped");
+            List<NumberedOffset> next = dryRun.isSet() ? reset.offsets() : reset.undoOffsets();
+            if (!next.isEmpty()) {
+                context.err()
+                        .println((dryRun.isSet() ? "to do exactly this" : "to undo this") + ": tern group reset "
+                                + group + " --topic " + topic + " --offsets " + NumberedOffset.format(next));
+            }
             return ExitStatus.OK;
         });
     }
@@ -108,7 +131,11 @@ final class GroupResetCommand extends QueueCommand {
                         queue.to()));
         queues.mergeIfEqual("partition", "queue");
         if (common.json()) {
-            context.out().println(JsonText.line(Fields.of("group", group, "topic", topic, "queues", queues.objects())));
+            Map<String, Object> json = Fields.of("group", group, "topic", topic, "queues", queues.objects());
+            json.putAll(Fields.of("again", reset.again(), "skipped", reset.skipped(), "dryRun", dryRun.isSet()));
+            json.put("offsets", NumberedOffset.format(reset.offsets()));
+            json.put("undo", NumberedOffset.format(reset.undoOffsets()));
+            context.out().println(JsonText.line(json));
         } else {
             queues.print(false, context.out());
         }

@@ -4,15 +4,18 @@ import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.cli.argument.NameArguments;
 import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.command.DryRun;
 import io.ternmq.cli.command.QueueCommand;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Fields;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.client.json.JsonText;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -50,6 +53,9 @@ final class GroupSkipCommand extends QueueCommand {
             description = "its offset, as 'tern group blocked' shows it")
     private long offset;
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     GroupSkipCommand(CommandContext context) {
         super(context);
     }
@@ -71,6 +77,19 @@ final class GroupSkipCommand extends QueueCommand {
             NumberedPartition place = partition == null
                     ? new NumberedPartition(scope, given)
                     : NumberedPartition.find(scope, topic, given);
+            if (dryRun.isSet()) {
+                int attempts = place.shard()
+                        .offsets()
+                        .previewSkip(group, topic, place.queueId(), offset)
+                        .attempts();
+                Map<String, Object> json =
+                        Fields.of("group", group, "topic", topic, "queue", place.queueId(), "offset", offset);
+                json.putAll(Fields.of("attempts", attempts, "dryRun", true));
+                return printResult(
+                        json,
+                        "group " + group + " would skip 1 message: offset " + offset + " in " + unit + " " + given
+                                + " of topic " + topic + ", delivered " + attempts + " times");
+            }
             place.shard().offsets().skip(group, topic, place.queueId(), offset);
             context.out()
                     .println(

@@ -1,16 +1,23 @@
 package io.ternmq.cli.topic;
 
+import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.admin.common.TopicDeletionPlan;
 import io.ternmq.cli.argument.NameArguments;
 import io.ternmq.cli.command.CommandContext;
+import io.ternmq.cli.command.DryRun;
 import io.ternmq.cli.command.Lookups;
 import io.ternmq.cli.command.PurgeConfirmation;
 import io.ternmq.cli.command.QueueCommand;
 import io.ternmq.cli.terminal.ExitStatus;
+import io.ternmq.cli.terminal.Fields;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -18,7 +25,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Deletes a topic with its messages, delayed messages, open transactions, retries, schedules and every "
                     + "group's offsets in it. Asks for confirmation on a terminal.",
-            "With --json it prints an object: topic, deleted."
+            "With --json it prints an object: topic, deleted. With --dry-run: topic, messages, delayedMessages, schedules, groups, dryRun."
         },
         footer = "  tern topic delete orders")
 final class TopicDeleteCommand extends QueueCommand {
@@ -26,8 +33,17 @@ final class TopicDeleteCommand extends QueueCommand {
     @Parameters(paramLabel = "TOPIC", description = "topic name")
     private String topic = "";
 
+    @Option(
+            names = "--messages-max",
+            paramLabel = "N",
+            description = "fails if the topic has more stored and delayed messages, as it does after a confirmation")
+    private @Nullable Long messagesMax;
+
     @Mixin
     private final PurgeConfirmation confirmation = new PurgeConfirmation();
+
+    @Mixin
+    private final DryRun dryRun = new DryRun();
 
     TopicDeleteCommand(CommandContext context) {
         super(context);
@@ -37,14 +53,32 @@ final class TopicDeleteCommand extends QueueCommand {
     public Integer call() throws IOException {
         NameArguments.checkTopic(topic);
         return server.administer(context, admin -> {
-            TopicView found = Lookups.topic(admin, topic);
-            if (!confirmation.isConfirmedOnTerminal(
-                    context, "topic " + found.name() + " and its " + found.messages() + " messages")) {
-                return ExitStatus.FAILED;
+            String name = Lookups.topic(admin, topic).name();
+            Long bound = messagesMax;
+            if (dryRun.isSet()) {
+                return print(TopicDeletionPlan.of(admin, name));
+            } else if (confirmation.asksOnTerminal(context)) {
+                TopicDeletionPlan plan = TopicDeletionPlan.of(admin, name);
+                if (!confirmation.isConfirmedOnTerminal(context, "topic " + name + " and its " + plan.summary())) {
+                    return ExitStatus.FAILED;
+                }
+                bound = Math.min(plan.allMessages(), Objects.requireNonNullElse(bound, Long.MAX_VALUE));
             }
-            TopicView deleted = admin.topics().delete(found.name());
+            TopicView deleted =
+                    bound == null ? admin.topics().delete(name) : TopicDeletionPlan.applyWithin(admin, name, bound);
             return printResult(
                     Map.of("topic", deleted.name(), "deleted", true), "topic " + deleted.name() + " is deleted");
         });
+    }
+
+    private int print(TopicDeletionPlan plan) {
+        Map<String, Object> json = Fields.of(
+                "topic", plan.topic(), "messages", plan.messages(), "delayedMessages", plan.delayedMessages());
+        json.put("schedules", plan.schedules());
+        json.put(
+                "groups",
+                plan.groups().stream().map(TopicAdmin.TopicGroup::group).toList());
+        json.put("dryRun", true);
+        return printResult(json, "topic " + plan.topic() + " would be deleted with its " + plan.summary());
     }
 }

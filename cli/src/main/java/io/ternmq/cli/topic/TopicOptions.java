@@ -11,6 +11,7 @@ import io.ternmq.cli.terminal.Fields;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.protocol.attribute.CleanupPolicy;
+import io.ternmq.protocol.attribute.RetentionPlan;
 import io.ternmq.protocol.attribute.TopicSetting;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -155,6 +157,22 @@ final class TopicOptions {
             return admin.topics().putWithTotal(before.name(), total, change);
         }
         return change.equals(TopicAdmin.Change.NONE) ? before : admin.topics().update(before.name(), change);
+    }
+
+    /** Returns a result of {@link #fields} as these options would change it. */
+    Map<String, Object> planned(Map<String, Object> before, RetentionPlan retention) {
+        Map<String, Object> after = new LinkedHashMap<>(before);
+        BiConsumer<String, @Nullable Object> set =
+                (name, value) -> after.compute(name, (same, old) -> value == null ? old : value);
+        set.accept("queues", queueCount);
+        set.accept(before.containsKey("partitions") ? "partitions" : "queues", total);
+        set.accept("type", givenType().orElse(null));
+        set.accept("permission", permission == null ? null : checkedPermission(permission));
+        set.accept("cleanup", cleanup);
+        set.accept("deduplicate", deduplicate);
+        after.put("retention", retention.to().getOrDefault(RETENTION_TIME, DEFAULT));
+        after.put("retentionSize", retention.to().getOrDefault(RETENTION_SIZE, OFF));
+        return after;
     }
 
     private static String checkedType(String text) {

@@ -337,7 +337,8 @@ class FailoverTest {
             copyToStandby("part", "log_0");
             send(mq, texts("lost", 3));
 
-            assertThatThrownBy(() -> expiry().purge(connection, 1)).isInstanceOf(BusyException.class);
+            assertThatThrownBy(() -> expiry().purge(connection, 1, partition -> Long.MAX_VALUE))
+                    .isInstanceOf(BusyException.class);
             send(mq, List.of("new"));
         }
         assertStored("old", "new");

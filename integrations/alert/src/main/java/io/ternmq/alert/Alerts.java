@@ -25,10 +25,12 @@ import io.ternmq.protocol.access.SettingStore;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -449,6 +451,20 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
         StoredChannel unused =
                 StoredChannel.seal(ChannelChanges.apply(change, name, existing), authentication.records());
         return true;
+    }
+
+    @Override
+    public ChannelPreview previewChannel(String name, ChannelChange change) {
+        Channel before = find(name);
+        Channel after = ChannelChanges.apply(change, name, before);
+        List<String> changed = new ArrayList<>();
+        if (!Objects.equals(after.url(), before == null ? null : before.url())) {
+            changed.add("url");
+        }
+        if (!Objects.equals(after.secret(), before == null ? null : before.secret())) {
+            changed.add("secret");
+        }
+        return new ChannelPreview(new ChannelNotifier(after, NotifiedAlerts.EMPTY).status(), changed);
     }
 
     @Override

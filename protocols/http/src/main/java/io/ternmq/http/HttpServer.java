@@ -23,6 +23,7 @@ import io.ternmq.http.api.MemberResource;
 import io.ternmq.http.api.MessageResource;
 import io.ternmq.http.api.MqttResource;
 import io.ternmq.http.api.PendingMessageResource;
+import io.ternmq.http.api.PlanResource;
 import io.ternmq.http.api.ProviderLoginResource;
 import io.ternmq.http.api.ScheduleResource;
 import io.ternmq.http.api.SearchResource;
@@ -289,6 +290,7 @@ public final class HttpServer implements AutoCloseable {
                         SearchResource.operations(),
                         AuditResource.operations(),
                         GroupResource.operations(),
+                        PlanResource.operations(),
                         MemberResource.operations(),
                         DeadLetterResource.operations(),
                         PendingMessageResource.operations())

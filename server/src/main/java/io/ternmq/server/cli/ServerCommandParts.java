@@ -78,6 +78,16 @@ final class ServerCommandParts implements ServerParts {
     }
 
     @Override
+    public Map<String, Supplier<CommandLine>> definitions(CommandContext context) {
+        return Map.of("export", () -> new CommandLine(new DefinitionsExportCommand(context)));
+    }
+
+    @Override
+    public CommandLine apply(CommandContext context) {
+        return new CommandLine(new ApplyCommand(context));
+    }
+
+    @Override
     public CommandLine version(CommandContext context) {
         return new CommandLine(new VersionCommand(context));
     }

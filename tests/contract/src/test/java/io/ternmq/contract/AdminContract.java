@@ -16,6 +16,7 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.Lag;
 import io.ternmq.Message;
 import io.ternmq.MessageSelection;
+import io.ternmq.OffsetChange;
 import io.ternmq.Partition;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
@@ -29,6 +30,7 @@ import io.ternmq.StartAt;
 import io.ternmq.Subscription;
 import io.ternmq.TernMQException;
 import io.ternmq.TopicMessages;
+import io.ternmq.TopicPurge;
 import io.ternmq.TopicSettings;
 import io.ternmq.admin.MemberAdmin;
 import io.ternmq.runtime.EngineMQ;
@@ -111,6 +113,33 @@ abstract class AdminContract extends TopicContract {
                             .containsEntry("ternmq.retries", "3")
                             .containsEntry("ternmq.retry-delays", "5s"));
         }
+    }
+
+    @Test
+    void aPlanIsABoundAndAResetCanBeUndone() {
+        Admin admin = mq.admin();
+        admin.configureGroup(group, settings -> settings.attempts(2));
+        admin.reset(group, topic, Instant.MIN);
+        IntStream.range(0, 5).forEach(i -> mq.send(Message.to(topic).body("old")));
+        OffsetChange skip = admin.planReset(group, topic, Instant.MAX);
+        TopicPurge purge = admin.planPurge(topic);
+        IntStream.range(0, 3).forEach(i -> mq.send(Message.to(topic).body("new")));
+
+        OffsetChange done = admin.reset(group, topic, skip.offsets());
+        assertThat(done).isEqualTo(skip).extracting(OffsetChange::effect).isEqualTo(new ResetEffect(0, 5));
+        assertThat(admin.reset(group, topic, done.undo()).effect()).isEqualTo(new ResetEffect(5, 0));
+        assertThatThrownBy(() -> admin.reset(group, topic, Map.of(0, 1L, 99, 0L)))
+                .hasMessageContaining("partition: 99");
+        assertThatThrownBy(() -> admin.reset(group, topic, Map.of(0, 9L))).hasMessageContaining("offset: 9");
+        assertThat(admin.planReset(group, topic, Instant.MAX).effect().skipped())
+                .isEqualTo(8);
+
+        assertThat(admin.previewRetention(topic, Map.of("retention.time", "1h")))
+                .isZero();
+        await().until(() -> admin.previewRetention(topic, Map.of("retention.time", "1s")) == 8);
+        assertThat(admin.purgeTopic(purge)).isEqualTo(purge.messages()).isEqualTo(5);
+        assertThat(admin.purgeTopic(purge)).isZero();
+        assertThat(admin.topic(topic).orElseThrow().messages()).isEqualTo(3);
     }
 
     @Test

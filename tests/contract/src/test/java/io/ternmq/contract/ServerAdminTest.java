@@ -591,6 +591,8 @@ class ServerAdminTest {
         assertThat(admin.offsets().inFlight(group, 1).get(0))
                 .extracting("standing", "since")
                 .containsExactly(OffsetAdmin.LeaseState.HELD, before.since());
+        assertThat(admin.offsets().previewSkip(group, topic, 0, 0)).isEqualTo(new OffsetAdmin.Skip(0, 1));
+        assertRejected("illegal", "offset: 7", () -> admin.offsets().previewSkip(group, topic, 0, 7));
         admin.offsets().skip(group, topic, 0, 0);
         eventually(() -> assertThat(admin.offsets().inFlight(group, 1)).isEmpty());
     }

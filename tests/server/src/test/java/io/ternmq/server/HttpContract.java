@@ -113,6 +113,8 @@ final class HttpContract {
                                 "an ordered group gets one key's messages in order",
                                 () -> inOrder("steps", "{\"ordered\":true}")),
                         dynamicTest("a paused group's worker waits", this::pause),
+                        dynamicTest("an action keeps to its plan", this::plans),
+                        dynamicTest("definitions are previewed and applied once", this::appliedDefinitions),
                         dynamicTest("any group gets one key's messages in order", () -> inOrder("keyed-steps", "{}")),
                         dynamicTest("a lease ends by extension, expiry or a nack", this::leases),
                         dynamicTest("sends to topics in turn fill all partitions", this::allPartitions),
@@ -401,6 +403,48 @@ final class HttpContract {
         api.text("POST", "groups/paused/resume", "");
 
         assertThat(take("paused")).hasSize(1);
+    }
+
+    private void plans() throws Exception {
+        topic("planned", 1);
+        api.text("PUT", "groups/planned", "{}");
+        JsonNode sent = api.json("POST", "topics/planned/messages", "{}");
+        JsonNode range = api.get("topics/planned/plans/purge").at("/partitions/0");
+        String number = range.get("partitionNumber").asText();
+        String bound = "[{\"partitionNumber\":" + number + ",\"offset\":" + range.get("endOffset") + "}]";
+        api.text(
+                "GET",
+                "groups/planned/plans/skip?topic=planned&partition-number=" + number + "&offset=" + sent.get("offset"),
+                "");
+        api.text("POST", "topics/planned/messages", "{}");
+
+        JsonNode reset = api.json("POST", "groups/planned/reset", "{\"topic\":\"planned\",\"offsets\":" + bound + "}");
+        assertThat(reset.get("skipped").asInt()).isOne();
+        assertThat(reset.at("/partitions/0/undo").asInt(-1)).isZero();
+        assertThat(api.get("groups/planned/plans/delete").get("unconsumed").asInt())
+                .isOne();
+        assertThat(api.get("topics/planned/plans/retention?time=1h")
+                        .get("deleted")
+                        .asInt(-1))
+                .isZero();
+        assertThat(api.text("POST", "topics/planned/purge", "{\"before\":" + bound + "}"))
+                .contains("\"purged\":1");
+        assertThat(api.get("topics/planned/plans/delete").get("messages").asInt())
+                .isOne();
+        assertThat(api.send("DELETE", "topics/planned?messages-max=0", "").statusCode())
+                .isEqualTo(400);
+    }
+
+    private void appliedDefinitions() throws Exception {
+        String document = "{\"groups\":[{\"name\":\"applied\",\"retriesMax\":2}]}";
+        for (String path : List.of("definitions/apply?preview", "definitions/apply")) {
+            assertThat(api.json("POST", path, document).at("/changes/0/action").asText())
+                    .isEqualTo("create");
+        }
+        assertThat(api.json("POST", "definitions/apply", document).get("changes"))
+                .isEmpty();
+        String reference = "{\"users\":[{\"name\":\"shop\",\"password\":\"${env:PASSWORD}\"}]}";
+        assertThat(api.send("POST", "definitions/apply", reference).body()).contains("a reference");
     }
 
     private void leases() throws Exception {

@@ -88,11 +88,11 @@ final class GrantChecks {
         switch (call.operation().name()) {
             case "monitor.health", "monitor.problems" -> {} // AdminGuard hides what the caller may not see
             case "topics.list", "groups.list", "deadLetters.summaries" -> principal.requireList();
-            case "topics.get", "topics.partitions", "topics.partitionMap", "topics.settings" ->
+            case "topics.get", "topics.countOlder", "topics.partitions", "topics.partitionMap", "topics.settings" ->
                 principal.requireViewTopic(name(call));
             case "groups.get", "groups.lanes", "groups.settings", "members.ofGroup" ->
                 principal.requireViewGroup(name(call));
-            case "topics.purge", "topics.purgeBefore", "topics.purgePartitions" ->
+            case "topics.purge", "topics.purgeWithin", "topics.purgeBefore", "topics.purgePartitions" ->
                 principal.requireDeleteTopic(name(call));
             case "topics.create", "topics.createWithTotal", "topics.createWithMap" ->
                 principal.requireCreateTopic(name(call));

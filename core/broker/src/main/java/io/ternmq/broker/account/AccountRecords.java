@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
@@ -166,6 +167,38 @@ public final class AccountRecords {
                 ErrorCode.NOT_PERMITTED,
                 "key file: " + cause
                         + " (expected: the access.key that encrypted the secret; restore it, or set the secret again)");
+    }
+
+    /** Returns the names of the credentials that differ. It takes as long as {@link #prepare}, and throws as that. */
+    public List<String> changedCredentials(@Nullable Account account, AccountChange change) {
+        List<String> changed = new ArrayList<>();
+        String hash = account == null ? null : account.passwordHash();
+        if (differs("password", change.password(), hash, hashing::matches)) {
+            changed.add("password");
+        }
+        String name = account == null ? "" : account.name();
+        String sealed = account == null ? null : account.sealedSecret();
+        if (differs("secret", change.secret(), sealed, (secret, stored) -> isSecret(name, secret, stored))) {
+            changed.add("secret");
+        }
+        return changed;
+    }
+
+    private static boolean differs(
+            String what, @Nullable String given, @Nullable String stored, BiPredicate<String, String> matches) {
+        if (given == null || given.isEmpty()) {
+            return given != null && stored != null;
+        }
+        String checked = Secrets.checked(what, given);
+        return stored == null || !matches.test(checked, stored);
+    }
+
+    private boolean isSecret(String name, String secret, String sealed) {
+        try {
+            return Secrets.areEqual(box().open(name, sealed), secret.getBytes(StandardCharsets.UTF_8));
+        } catch (GeneralSecurityException | IllegalArgumentException otherKey) {
+            return false;
+        }
     }
 
     private SecretBox box() {

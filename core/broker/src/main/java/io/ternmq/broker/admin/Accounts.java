@@ -104,6 +104,18 @@ public final class Accounts implements AccountAdmin {
     }
 
     @Override
+    public List<String> changedCredentials(String name, AccountChange change) {
+        caller.requireAdmin();
+        try {
+            Objects.requireNonNullElse(change.grants(), List.<Grant>of()).forEach(Accounts::checkPattern);
+            UserNames.check(name);
+            return records.changedCredentials(store.committed().get(AccountRecords.USERS.key(name)), change);
+        } catch (IllegalArgumentException invalid) {
+            throw AdminErrors.illegal("user " + name + ": " + invalid.getMessage());
+        }
+    }
+
+    @Override
     public List<AccountView> putAll(List<NamedChange> users) {
         caller.requireAdmin();
         if (users.size() > AccountRecords.COUNT_MAX) {

@@ -6,6 +6,7 @@ import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.common.DefinitionRules;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.PartitionMap;
+import io.ternmq.shard.catalog.Attributes;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.GroupRates;
 import io.ternmq.shard.catalog.RetryPolicy;
@@ -16,7 +17,7 @@ import io.ternmq.shard.command.StateCommands;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The topics and groups of an export or import. Admin threads only. */
@@ -55,21 +56,49 @@ public final class Definitions implements DefinitionRules.Storage {
 
     @Override
     public List<GroupDefinition> groups() {
-        return allGroups.configs().stream().map(Definitions::definition).toList();
+        return allGroups.configs().stream().map(this::definition).toList();
     }
 
-    private static GroupDefinition definition(GroupConfig group) {
-        List<Long> delaysMs = group.retryPolicy().equals(RetryPolicy.CLASSIC)
-                ? null
-                : IntStream.range(0, Math.max(1, Math.min(group.retryMax(), RetryPolicy.Custom.COUNT_MAX - 2)))
-                        .mapToObj(group.retryPolicy()::delayMs)
-                        .toList();
-        return DefinitionRules.definition(Groups.settings(group), delaysMs);
+    private GroupDefinition definition(GroupConfig group) {
+        RetryPolicy policy = group.retryPolicy();
+        return DefinitionRules.definition(
+                Groups.current(group, shard.timeMs()),
+                policy.equals(RetryPolicy.CLASSIC) ? null : RetryPolicy.retryDelaysMs(policy));
     }
 
     @Override
     public TopicAdmin.Purpose purpose(String topic) {
         return Topics.purpose(topic);
+    }
+
+    @Override
+    public void check(List<TopicDefinition> topics, List<GroupDefinition> groups) {
+        for (TopicDefinition topic : topics) {
+            Topic existing = shard.catalog().topic(topic.name());
+            Map<String, String> current =
+                    existing == null ? Map.of() : existing.config().attributes();
+            check("topic " + topic.name(), () -> Attributes.problem(config(topic, existing), current));
+        }
+        for (GroupDefinition group : groups) {
+            GroupConfig existing = shard.catalog().group(group.name());
+            check("group " + group.name(), () -> {
+                GroupConfig config = config(group, existing);
+                GroupRates unused = GroupRates.of(config);
+                return Attributes.problem(config, existing == null ? Map.of() : existing.attributes());
+            });
+        }
+    }
+
+    private static void check(String subject, Supplier<@Nullable String> findProblem) {
+        String problem;
+        try {
+            problem = findProblem.get();
+        } catch (IllegalArgumentException invalid) {
+            problem = invalid.getMessage();
+        }
+        if (problem != null) {
+            throw AdminErrors.illegal(subject + ": " + problem);
+        }
     }
 
     /** Merges and stores everything in one command. */

@@ -45,7 +45,9 @@ public final class OffsetResets implements OffsetAdmin {
     private Reset notifyMembers(Reset done) {
         Map<Integer, Long> offsets = new LinkedHashMap<>();
         done.partitions().forEach(reset -> offsets.put(reset.partition(), reset.to()));
-        shard.broker().consumerInspector().resetOffsets(done.group(), done.topic(), offsets);
+        if (!offsets.isEmpty()) {
+            shard.broker().consumerInspector().resetOffsets(done.group(), done.topic(), offsets);
+        }
         return done;
     }
 
@@ -168,12 +170,16 @@ public final class OffsetResets implements OffsetAdmin {
 
     private void store(String group, List<CommittedOffset> offsets) {
         shard.principal().requireManageGroup(group);
+        rejectIfKafkaConsumers(group);
+        shard.<List<CommittedOffset>>changeGroup(group, outcome -> StateCommands.resetOffsets(offsets, outcome));
+    }
+
+    private void rejectIfKafkaConsumers(String group) {
         int members = shard.broker().coordinatedMembers().count(group);
         if (members > 0) {
             throw AdminErrors.illegal("members of " + group + ": " + members
                     + " Kafka consumers are active and would overwrite the new offsets; stop them first");
         }
-        shard.<List<CommittedOffset>>changeGroup(group, outcome -> StateCommands.resetOffsets(offsets, outcome));
     }
 
     /** Pull consumers track their own position and ignore a reset from the server. */
@@ -203,9 +209,27 @@ public final class OffsetResets implements OffsetAdmin {
         QueueRef queue = new QueueRef(shard.group(group).name(), topic.name(), queueId);
         Leases.MessageProgress before = shard.changeGroup(
                 queue.group(), outcome -> shard.shard().leases().skip(queue, offset, outcome));
-        if (before.lease() != null) {
-            return;
+        if (before.lease() == null && needsReset(topic, queue, offset, before)) {
+            store(queue.group(), List.of(new CommittedOffset(queue.group(), topic.name(), queueId, offset + 1)));
         }
+    }
+
+    @Override
+    public Skip previewSkip(String group, String topicName, int queueId, long offset) {
+        Topic topic = shard.topic(topicName);
+        ShardAccess.requireQueue(topic, queueId);
+        QueueRef queue = new QueueRef(shard.group(group).name(), topic.name(), queueId);
+        Leases.MessageProgress found =
+                shard.execute(outcome -> shard.shard().leases().find(queue, offset, outcome));
+        if (found.lease() == null && needsReset(topic, queue, offset, found)) {
+            rejectIfKafkaConsumers(queue.group());
+        }
+        return new Skip(offset, found.lease() == null ? 0 : found.lease().attempts());
+    }
+
+    /** Returns whether the committed offset must move past a message that is not in flight, or throws if it cannot. */
+    private boolean needsReset(Topic topic, QueueRef queue, long offset, Leases.MessageProgress before) {
+        int queueId = queue.queueId();
         long next = shard.progress(progress -> progress.get(queue.group(), topic.name(), queueId));
         int queueNo = topic.queueNo(queueId);
         long first = Holes.skip(
@@ -219,9 +243,9 @@ public final class OffsetResets implements OffsetAdmin {
                     "offset: " + offset + " is the partition's end (expected: that of a stored message)");
         }
         if (before.isDelivered()) {
-            return; // acknowledged but not yet committed; a reset would redeliver the later messages
+            return false; // acknowledged but not yet committed; a reset would redeliver the later messages
         }
         rejectIfOffsetReaders(queue.group());
-        store(queue.group(), List.of(new CommittedOffset(queue.group(), topic.name(), queueId, offset + 1)));
+        return true;
     }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.NumberedOffset;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.StorageUse;
@@ -15,6 +16,7 @@ import io.ternmq.protocol.attribute.RetentionAliases;
 import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.legacy.PartitionFormula;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.partition.PartitionMap;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.catalog.Deletion;
@@ -385,6 +387,27 @@ public final class Topics implements TopicAdmin {
     public long purge(String name) {
         String known = shard.topic(name).name();
         return shard.deleteInTopic(known, outcome -> Purge.of(known, shard.queues(), outcome));
+    }
+
+    @Override
+    public long purgeWithin(String name, List<NumberedOffset> ends) {
+        String known = shard.topic(name).name();
+        Map<Integer, Long> byNumber = NumberedOffset.byPartition(ends);
+        PartitionMap map = shard.broker().partitionMap(known);
+        int number = shard.broker().shardNumber();
+        IntToLongFunction end = queueId -> byNumber.getOrDefault(map.partition(number, queueId), 0L);
+        return shard.deleteInTopic(known, outcome -> Purge.within(known, end, shard.queues(), outcome));
+    }
+
+    @Override
+    public long countOlder(String name, long ageMs) {
+        long sinceMs = Math.max(0, shard.timeMs() - ageMs);
+        return IntStream.of(shard.topic(name).queueNos())
+                .mapToLong(queueNo -> Math.max(
+                        0,
+                        shard.reader().offsetOfTime(queueNo, sinceMs, shard.scratch())
+                                - shard.queues().minOffset(queueNo)))
+                .sum();
     }
 
     @Override

@@ -28,6 +28,16 @@ public final class RetentionAliases {
         }
     }
 
+    /** Removes from a topic's attributes each limit that {@link #resolve} derives from its alias. */
+    public static void removeDerived(Map<String, String> attributes) {
+        if (MS.isSet(attributes)) {
+            attributes.remove(TopicSetting.RETENTION_TIME.key());
+        }
+        if (BYTES.isSet(attributes)) {
+            attributes.remove(TopicSetting.RETENTION_SIZE.key());
+        }
+    }
+
     /**
      * Returns the attributes with the limits that their aliases stand for. A limit that is being set to another value
      * replaces its alias.

@@ -47,9 +47,9 @@ public final class AdminGuard {
             Supplier<@Nullable UserQuota> quota,
             Consumer<AuditRequest> audit) {
         String outcome = "failed";
+        Object result = null;
         try {
             var granted = new GrantedCall(caller.principal(), call, target, owner, limits, quota);
-            Object result;
             if (GrantRules.decides(caller.principal(), call.operation())) {
                 result = GrantRules.apply(granted);
             } else {
@@ -66,7 +66,8 @@ public final class AdminGuard {
             Audited audited = call.operation().audited();
             // unauthenticated callers are not audited, so that they cannot fill the disk
             if (audited != null && caller.principal().isAuthenticated()) {
-                audit.accept(AuditRequest.of(call, audited, caller, broker, outcome));
+                audit.accept(
+                        AuditRequest.of(call, audited, caller, broker, outcome).withResult(audited, result));
             }
         }
     }

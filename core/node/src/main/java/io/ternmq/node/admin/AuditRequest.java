@@ -24,6 +24,7 @@ public record AuditRequest(String action, String subject, String who, Map<String
         implements ServiceRequest<Boolean, AdminDispatcher.Server> {
     private static final int TEXT_CHARS_MAX = 500;
     private static final int VALUE_CHARS_MAX = 200;
+    private static final int RESULT_CHARS_MAX = 100_000;
     private static final String SUBJECT = "subject";
 
     /**
@@ -50,6 +51,19 @@ public record AuditRequest(String action, String subject, String who, Map<String
         details.put("outcome", shorten(NameEscaping.unescape(outcome), TEXT_CHARS_MAX));
         values.forEach((name, value) -> details.putIfAbsent(name, shorten(value, VALUE_CHARS_MAX)));
         return new AuditRequest(audited.value(), shorten(subject, TEXT_CHARS_MAX), caller.name(), details);
+    }
+
+    /** Adds the operation's result. Its values may be long, because a cut list of offsets could not undo a reset. */
+    AuditRequest withResult(Audited audited, @Nullable Object result) {
+        if (result == null || audited.result().isEmpty()) {
+            return this;
+        }
+        Map<String, String> all = new LinkedHashMap<>(details);
+        Map<String, String> added = result instanceof Audited.Result detailed
+                ? detailed.auditDetails()
+                : Map.of(audited.result(), result.toString());
+        added.forEach((name, value) -> all.put(name, shorten(value, RESULT_CHARS_MAX)));
+        return new AuditRequest(action, subject, who, all);
     }
 
     private static String shorten(String text, int charsMax) {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntToLongFunction;
 
 /** Deletes all committed messages of a topic, or the oldest of some queues. Offsets are not reset. */
 public final class Purge {
@@ -24,7 +25,12 @@ public final class Purge {
 
     /** Returns the command, whose result is the number of deleted offsets. Thread-safe. */
     public static Command of(String topic, QueueIndex queues, Outcome<Long> outcome) {
-        return StateCommand.write(outcome, decision -> decide(topic, queues, decision));
+        return within(topic, queueId -> Long.MAX_VALUE, queues, outcome);
+    }
+
+    /** Like {@link #of}, for only the messages before an offset of each queue. */
+    public static Command within(String topic, IntToLongFunction ends, QueueIndex queues, Outcome<Long> outcome) {
+        return StateCommand.write(outcome, decision -> decide(topic, ends, queues, decision));
     }
 
     /**
@@ -75,13 +81,15 @@ public final class Purge {
         return offset == -1 ? end : offset;
     }
 
-    private static long decide(String name, QueueIndex queues, Decision decision) {
+    private static long decide(String name, IntToLongFunction ends, QueueIndex queues, Decision decision) {
         Topic topic = purgeable(name, decision);
         List<QueuesTrimmed.First> firsts = new ArrayList<>();
         long count = 0;
         for (int queueId = 0; queueId < topic.queueCount(); queueId++) {
-            long first = queues.minOffset(topic.queueNo(queueId));
-            long end = queues.maxOffset(topic.queueNo(queueId));
+            long first = Math.max(
+                    queues.minOffset(topic.queueNo(queueId)),
+                    decision.state().firstOffsets().get(name, queueId));
+            long end = Math.min(ends.applyAsLong(queueId), queues.maxOffset(topic.queueNo(queueId)));
             if (end > first) {
                 firsts.add(new QueuesTrimmed.First(queueId, end));
                 count += end - first;

@@ -3,6 +3,7 @@ package io.ternmq.jdbc.admin;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntToLongFunction;
 
 /** What the admin operations of one queue share. Thread-safe. */
 record AdminContext(
@@ -35,8 +36,13 @@ record AdminContext(
 
     /** Deletes a topic's messages, and returns their number. */
     long purge(JdbcTopic topic) {
+        return purge(topic, partition -> Long.MAX_VALUE);
+    }
+
+    /** Like {@link #purge(JdbcTopic)}, for the messages before an offset of each partition. */
+    long purge(JdbcTopic topic, IntToLongFunction endByPartition) {
         return sql.call(connection -> {
-            long count = parts.expiry().purge(connection, topic.id());
+            long count = parts.expiry().purge(connection, topic.id(), endByPartition);
             parts.topics().refresh(connection, topic.name());
             return count;
         });

@@ -40,9 +40,22 @@ record DatabaseDefinitions(AdminContext context, ServerAdmin admin) implements D
         return TopicState.purpose(topic);
     }
 
+    @Override
+    public void check(List<TopicDefinition> topics, List<GroupDefinition> groups) {
+        Checked unused = checked(topics, groups);
+    }
+
     /** Checks everything first, because each topic and group is stored in a transaction of its own. */
     @Override
-    public void put(List<TopicDefinition> topicDefinitions, List<GroupDefinition> groupDefinitions) {
+    public void put(List<TopicDefinition> topics, List<GroupDefinition> groups) {
+        Checked all = checked(topics, groups);
+        all.topics.forEach(admin.topics()::replace);
+        all.groups.forEach(admin.groups()::replace);
+    }
+
+    private record Checked(List<TopicAdmin.Settings> topics, List<GroupAdmin.Settings> groups) {}
+
+    private Checked checked(List<TopicDefinition> topicDefinitions, List<GroupDefinition> groupDefinitions) {
         Map<String, TopicAdmin.Settings> knownTopics = admin.topics().allSettings().stream()
                 .collect(Collectors.toMap(TopicAdmin.Settings::name, topic -> topic));
         Map<String, GroupAdmin.Settings> knownGroups = admin.groups().allSettings().stream()
@@ -60,8 +73,7 @@ record DatabaseDefinitions(AdminContext context, ServerAdmin admin) implements D
                 .filter(group -> !knownGroups.containsKey(group.name()))
                 .count();
         boolean unused = context.await(context.parts().topics().requireCapacity(addedPartitions, addedGroups));
-        topics.forEach(admin.topics()::replace);
-        groups.forEach(admin.groups()::replace);
+        return new Checked(topics, groups);
     }
 
     private static int addedPartitions(TopicAdmin.Settings topic, TopicAdmin.@Nullable Settings existing) {

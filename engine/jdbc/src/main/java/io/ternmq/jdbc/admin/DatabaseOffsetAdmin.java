@@ -267,12 +267,37 @@ record DatabaseOffsetAdmin(AdminContext context) implements OffsetAdmin {
     }
 
     @Override
+    public Skip previewSkip(String group, String topic, int partition, long offset) {
+        LogRange range = rangeOf(topic, partition, offset);
+        PartitionLag lag = lags(group).stream()
+                .flatMap(each -> each.partitions().stream())
+                .filter(each -> each.range().id() == range.id())
+                .findFirst()
+                .orElse(new PartitionLag(range, null, 0));
+        for (StoredProgress.Pending pending : lag.pending()) {
+            if (pending.offset() == offset) {
+                return new Skip(offset, pending.attempts());
+            }
+        }
+        StoredProgress.requireNext(
+                offset,
+                Math.max(range.begin(), lag.position().next()),
+                lag.position().parked());
+        return new Skip(offset, 0);
+    }
+
+    @Override
     public void skip(String group, String topic, int partition, long offset) {
+        LogRange range = rangeOf(topic, partition, offset);
+        context.await(context.parts().consumers().skip(context.catalog().group(group), range.part(), offset));
+    }
+
+    private LogRange rangeOf(String topic, int partition, long offset) {
         LogRange range = context.catalog().topic(topic).select(partition).get(0);
         if (offset < range.begin() || offset >= range.end()) {
             throw AdminException.invalid("offset: " + offset + " (expected: that of a stored message, at least "
                     + range.begin() + " and below " + range.end() + ")");
         }
-        context.await(context.parts().consumers().skip(context.catalog().group(group), range.part(), offset));
+        return range;
     }
 }

@@ -2,6 +2,7 @@ package io.ternmq.jdbc.admin;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AuditAdmin;
+import io.ternmq.admin.NumberedOffset;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.ScheduleAdmin;
@@ -290,11 +291,30 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
 
     @Override
     public long purge(String name) {
+        return context.purge(purgeable(name));
+    }
+
+    @Override
+    public long purgeWithin(String name, List<NumberedOffset> ends) {
+        Map<Integer, Long> byNumber = NumberedOffset.byPartition(ends);
+        return context.purge(purgeable(name), number -> byNumber.getOrDefault(number, 0L));
+    }
+
+    @Override
+    public long countOlder(String name, long ageMs) {
+        List<LogRange> ranges = context.catalog().topic(name).partitions();
+        Map<Integer, Long> byId = context.rows().offsetsAt(ranges, Math.max(0, context.nowMs() - ageMs));
+        return ranges.stream()
+                .mapToLong(range -> Math.max(0, byId.getOrDefault(range.id(), range.end()) - range.begin()))
+                .sum();
+    }
+
+    private JdbcTopic purgeable(String name) {
         JdbcTopic topic = context.load(name);
         if (TopicState.purpose(name) == Purpose.SYSTEM) {
             throw AdminException.invalid("topic: " + name + " (expected: one that is not internal)");
         }
-        return context.purge(topic);
+        return topic;
     }
 
     @Override

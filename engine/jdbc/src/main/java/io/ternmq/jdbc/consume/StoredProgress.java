@@ -75,14 +75,7 @@ public record StoredProgress(
                 text.open().stream().filter(each -> each.pos != offset).toList();
         long next = Math.max(begin, text.next());
         if (left.size() == text.open().size()) {
-            if (!text.parked().isEmpty()) { // the range of a parked key cannot have a gap
-                throw new InvalidRequestException("offset: " + offset
-                        + " (expected: that of a delivered, unacknowledged message, since keys are parked)");
-            }
-            if (offset != next) {
-                throw new InvalidRequestException("offset: " + offset + " (expected: " + next
-                        + ", the group's next offset, or that of an unacknowledged message)");
-            }
+            requireNext(offset, next, text.parked());
             next++;
         }
         String update = "UPDATE tern_claim SET done = ?, mark = ?, open = ?, epoch = epoch + 1" + key
@@ -92,6 +85,18 @@ public record StoredProgress(
         if (dialect.update(connection, update, after.committed(), mark, after.write(), stored.epoch(), stored.open())
                 == 0) {
             throw changed();
+        }
+    }
+
+    /** Throws unless a message that is not in flight can be skipped. */
+    public static void requireNext(long offset, long next, List<ParkedKey> parked) {
+        if (!parked.isEmpty()) { // the range of a parked key cannot have a gap
+            throw new InvalidRequestException("offset: " + offset
+                    + " (expected: that of a delivered, unacknowledged message, since keys are parked)");
+        }
+        if (offset != next) {
+            throw new InvalidRequestException("offset: " + offset + " (expected: " + next
+                    + ", the group's next offset, or that of an unacknowledged message)");
         }
     }
 

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
 
 /**
@@ -371,7 +372,7 @@ public final class TopicExpiry {
     }
 
     /** Purges a topic, and returns the number of messages purged. Their rows are deleted later, by {@link #enforce}. */
-    public long purge(Connection connection, int topic) throws SQLException {
+    public long purge(Connection connection, int topic, IntToLongFunction endByPartition) throws SQLException {
         Collection<Map<Integer, Long>> groups =
                 discards.committed(connection, topic).values();
         long count = 0;
@@ -379,7 +380,9 @@ public final class TopicExpiry {
             count += purge(
                     connection,
                     row.part().id(),
-                    log.range(connection, row.part()).end(),
+                    Math.min(
+                            endByPartition.applyAsLong(row.part().partition().id()),
+                            log.range(connection, row.part()).end()),
                     groups);
         }
         return count;

@@ -10,18 +10,21 @@ import io.ternmq.GroupDescription;
 import io.ternmq.GroupSettings;
 import io.ternmq.Health;
 import io.ternmq.Lag;
+import io.ternmq.OffsetChange;
 import io.ternmq.OutboxMessages;
 import io.ternmq.Partition;
 import io.ternmq.ResetEffect;
 import io.ternmq.Schedules;
 import io.ternmq.TopicDescription;
 import io.ternmq.TopicMessages;
+import io.ternmq.TopicPurge;
 import io.ternmq.TopicSettings;
 import io.ternmq.UnsupportedException;
 import io.ternmq.admin.BackupAdmin;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.MemberView;
+import io.ternmq.admin.NumberedOffset;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
@@ -29,9 +32,11 @@ import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.admin.common.BackupWait;
 import io.ternmq.admin.common.NumberedPartition;
+import io.ternmq.admin.common.PurgePlan;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.ProtocolAdmin;
 import io.ternmq.engine.TransactionOutbox;
+import io.ternmq.protocol.attribute.RetentionPlan;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.EngineReceivedMessage;
@@ -174,6 +179,22 @@ public final class TranslatedAdmin implements Admin {
     @Override
     public long purgeTopic(String name) {
         return calls.change(admin -> admin.topics().purge(name));
+    }
+
+    @Override
+    public TopicPurge planPurge(String name) {
+        PurgePlan plan = calls.read(admin -> PurgePlan.of(admin, name));
+        return new TopicPurge(name, plan.messages(), NumberedOffset.byPartition(plan.ends()));
+    }
+
+    @Override
+    public long purgeTopic(TopicPurge plan) {
+        return calls.change(admin -> admin.topics().purgeWithin(plan.topic(), NumberedOffset.of(plan.before())));
+    }
+
+    @Override
+    public long previewRetention(String name, Map<String, String> attributes) {
+        return calls.read(admin -> RetentionPlan.of(admin, name, attributes)).deleted();
     }
 
     @Override
@@ -328,6 +349,24 @@ public final class TranslatedAdmin implements Admin {
     public ResetEffect previewReset(String group, Partition partition, long offset) {
         return effect(calls.read(
                 admin -> admin.shard(partition.broker()).offsets().preview(group, target(partition, offset))));
+    }
+
+    @Override
+    public OffsetChange planReset(String group, String topic, Instant time) {
+        return change(calls.read(admin -> admin.offsets().preview(group, target(topic, time))));
+    }
+
+    @Override
+    public OffsetChange reset(String group, String topic, Map<Integer, Long> offsets) {
+        return change(calls.change(
+                admin -> admin.offsets().reset(group, OffsetAdmin.Target.of(topic, NumberedOffset.of(offsets)))));
+    }
+
+    private static OffsetChange change(OffsetAdmin.Reset reset) {
+        return new OffsetChange(
+                NumberedOffset.byPartition(reset.offsets()),
+                NumberedOffset.byPartition(reset.undoOffsets()),
+                effect(reset));
     }
 
     private static OffsetAdmin.Target target(String topic, Instant time) {

@@ -1,110 +1,60 @@
 package io.ternmq.http.api;
 
-import io.ternmq.admin.AdminException;
-import io.ternmq.admin.AlertAdmin;
-import io.ternmq.admin.DefinitionAdmin;
-import io.ternmq.admin.DefinitionAdmin.GroupDefinition;
 import io.ternmq.admin.DefinitionAdmin.Imported;
-import io.ternmq.admin.DefinitionAdmin.TopicDefinition;
-import io.ternmq.http.api.AlertResource.RuleJson;
 import io.ternmq.http.call.HttpCall;
-import io.ternmq.http.call.Json;
 import io.ternmq.http.call.Operation;
-import io.ternmq.http.call.ProblemException;
-import java.util.HashMap;
+import io.ternmq.http.call.Parameter;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
-/** REST resource that exports and imports topics, groups, schedules and alerts as one document. */
+/** REST resource that exports, imports and applies a {@link DefinitionDocument}. */
 public final class DefinitionResource {
     private static final String DEFINITIONS = HttpCall.BASE + "/definitions";
 
+    private static final Parameter<Boolean> USERS =
+            Parameter.flag("users", "Also exports users, grants and quotas. Needs the role admin.");
+    private static final Parameter<Boolean> PREVIEW =
+            Parameter.flag("preview", "Reports the changes without making them.");
+    private static final Parameter<Boolean> PRUNE =
+            Parameter.flag("prune", "Deletes or resets what the document's lists lack.");
+
     private DefinitionResource() {}
-
-    /** The definitions document; each list is sorted by name. */
-    public record Document(
-            @Nullable Integer version,
-            @Nullable List<TopicDefinition> topics,
-            @Nullable List<GroupDefinition> groups,
-            @Nullable List<ScheduleBody> schedules,
-            @Nullable List<AlertAdmin.ChannelChange> alertChannels,
-            @Nullable List<RuleJson> alertRules)
-            implements Json.UniqueKeys {
-        static Document of(DefinitionAdmin.Document all) {
-            return new Document(
-                    all.version(),
-                    all.topics(),
-                    all.groups(),
-                    all.schedules().stream().map(ScheduleBody::of).toList(),
-                    all.alertChannels(),
-                    all.alertRules().stream().map(RuleJson::of).toList());
-        }
-
-        /** Imports this document. What it leaves out of an existing schedule or rule keeps its value. */
-        Imported load(DefinitionAdmin admin) {
-            Map<String, ScheduleBody> knownSchedules = new HashMap<>();
-            Map<String, RuleJson> knownRules = new HashMap<>();
-            if (!orEmpty(schedules).isEmpty() || !orEmpty(alertRules).isEmpty()) {
-                DefinitionAdmin.Document current = admin.export();
-                current.schedules().forEach(schedule -> knownSchedules.put(schedule.name(), ScheduleBody.of(schedule)));
-                current.alertRules().forEach(rule -> knownRules.put(rule.name(), RuleJson.of(rule)));
-            }
-            try {
-                return admin.load(definitions(knownSchedules, knownRules));
-            } catch (ProblemException invalid) { // an admin thread would take it for a bug
-                throw AdminException.invalid(String.valueOf(invalid.getMessage()));
-            }
-        }
-
-        private DefinitionAdmin.Document definitions(
-                Map<String, ScheduleBody> knownSchedules, Map<String, RuleJson> knownRules) {
-            return new DefinitionAdmin.Document(
-                    Objects.requireNonNullElse(version, DefinitionAdmin.VERSION),
-                    orEmpty(topics),
-                    orEmpty(groups),
-                    orEmpty(schedules).stream()
-                            .map(schedule -> schedule.keeping(
-                                    knownSchedules.getOrDefault(requireName(schedule.name()), schedule)))
-                            .map(schedule -> schedule.schedule(requireName(schedule.name())))
-                            .toList(),
-                    orEmpty(alertChannels),
-                    orEmpty(alertRules).stream()
-                            .map(rule -> rule.keeping(knownRules.getOrDefault(requireName(rule.name()), rule)))
-                            .map(rule -> rule.rule(requireName(rule.name())))
-                            .toList());
-        }
-    }
 
     public static List<Operation> operations() {
         return List.of(
                 Operation.get(
                                 DEFINITIONS,
                                 "Exports all topics, groups, schedules and alerts with their settings, without secrets.")
+                        .with(USERS)
                         .returns(
-                                Document.class,
-                                (call, admin) -> Document.of(admin.definitions().export())),
+                                DefinitionDocument.class,
+                                (call, admin) -> DefinitionDocument.export(admin, call.get(USERS, false))),
                 Operation.post(
                                 DEFINITIONS,
                                 "Imports a definitions document: creates or updates its entries and leaves everything "
                                         + "else unchanged.")
-                        .accepts(Document.class)
+                        .accepts(DefinitionDocument.class)
                         .audited()
                         .responds(Imported.class, call -> {
-                            Document document = call.body(Document.class);
+                            DefinitionDocument document = call.body(DefinitionDocument.class);
                             call.respond(admin -> document.load(admin.definitions()));
-                        }));
+                        }),
+                Operation.post(
+                                DEFINITIONS + "/apply",
+                                "Makes the server match a definitions document, and reports each change and what the "
+                                        + "document lacks.")
+                        .with(PREVIEW, PRUNE)
+                        .accepts(DefinitionDocument.class)
+                        .audited()
+                        .responds(DefinitionPlan.Report.class, DefinitionResource::apply));
     }
 
-    private static <T> List<T> orEmpty(@Nullable List<T> value) {
-        return Objects.requireNonNullElse(value, List.of());
-    }
-
-    private static String requireName(@Nullable String value) {
-        if (value == null) {
-            throw ProblemException.invalid("name", "missing", "a name for each schedule, rule and channel");
-        }
-        return value;
+    private static void apply(HttpCall call) {
+        DefinitionDocument document = call.body(DefinitionDocument.class);
+        boolean isPreview = call.get(PREVIEW, false);
+        boolean prunes = call.get(PRUNE, false);
+        call.respond(admin -> {
+            var plan = new DefinitionPlan(admin, document.withoutReferences(), prunes);
+            return isPreview ? plan.preview() : plan.apply(change -> {});
+        });
     }
 }

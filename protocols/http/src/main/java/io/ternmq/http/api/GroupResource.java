@@ -4,6 +4,7 @@ import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.MemberView;
+import io.ternmq.admin.NumberedOffset;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.common.FirstItems;
@@ -54,19 +55,19 @@ public final class GroupResource {
                     broadcastEnabled,
                     ordered,
                     retriesMax,
-                    retryDelays == null ? null : backoff(retryDelays),
+                    retryDelays == null ? null : GroupAdmin.Backoff.of(delaysMs(retryDelays)),
                     attributes);
         }
 
-        private static GroupAdmin.Backoff backoff(List<String> delays) {
-            return GroupAdmin.Backoff.of(delays.stream()
+        static List<Long> delaysMs(List<String> delays) {
+            return delays.stream()
                     .map(text -> TimeText.require("retryDelays", text, "durations such as 10s or PT1M"))
                     .map(Duration::toMillis)
-                    .toList());
+                    .toList();
         }
     }
 
-    /** A request to reset a group's offsets. Exactly one of {@code to}, {@code time} and {@code offset} must be set. */
+    /** A request to reset a group's offsets. Exactly one of to, time, offset and offsets must be set. */
     public record ResetBody(
             @Nullable String topic,
             @Nullable Integer partition,
@@ -74,6 +75,7 @@ public final class GroupResource {
             OffsetAdmin.@Nullable Edge to,
             @Nullable Instant time,
             @Nullable Long offset,
+            @Nullable List<OffsetBody> offsets,
             boolean preview) {}
 
     /** @param duration after which the group resumes by itself */
@@ -253,8 +255,9 @@ public final class GroupResource {
         ResetBody body = call.body(ResetBody.class);
         String topic = Problem.require("topic", body.topic, "the topic whose offsets to reset");
         var choice = new PartitionChoice(body.partition, body.partitionNumber);
+        List<NumberedOffset> offsets = body.offsets == null ? null : OffsetBody.offsets(body.offsets);
         call.respond(admin -> choice.apply(admin, topic, (shard, queueId) -> {
-            var target = new OffsetAdmin.Target(topic, queueId, body.to, body.time, body.offset);
+            var target = new OffsetAdmin.Target(topic, queueId, body.to, body.time, body.offset, offsets);
             return body.preview
                     ? shard.offsets().preview(call.path("group"), target)
                     : shard.offsets().reset(call.path("group"), target);

@@ -49,9 +49,9 @@ public final class InitialDefinitions {
         read(file, document -> {});
     }
 
-    private static void read(Path file, Consumer<DefinitionResource.Document> reader) {
+    private static void read(Path file, Consumer<DefinitionDocument> reader) {
         try {
-            reader.accept(Json.read(Files.readAllBytes(file), DefinitionResource.Document.class));
+            reader.accept(Json.read(Files.readAllBytes(file), DefinitionDocument.class));
         } catch (IOException e) {
             throw new IllegalArgumentException(file + ": " + e + " (expected: a readable file)", e);
         } catch (ProblemException | AdminException | IllegalArgumentException wrong) {

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ public record ScheduleBody(
         @Nullable Map<String, String> properties,
         @Nullable String orderingKey) {
 
+    /** Leaves out the pause, which is no definition. */
     static ScheduleBody of(ScheduleAdmin.Schedule schedule) {
         ScheduleJson json = ScheduleJson.of(new ScheduleAdmin.Status(schedule, List.of(), 0, null, null));
         return new ScheduleBody(
@@ -48,17 +50,23 @@ public record ScheduleBody(
                 json.form(),
                 json.timeZone(),
                 json.every(),
-                json.start(),
+                schedule.startMs() == 0 ? null : json.start(),
                 json.missed(),
-                json.paused(),
+                null,
                 json.topic(),
                 RawJson.ofText(json.body().toString()),
                 json.encoding(),
                 json.key(),
                 json.keys(),
                 json.tag(),
-                json.properties(),
+                json.properties().isEmpty() ? null : new TreeMap<>(json.properties()),
                 json.orderingKey());
+    }
+
+    /** Returns only what has no default. */
+    ScheduleBody withoutMessage() {
+        return new ScheduleBody(
+                name, cron, form, timeZone, every, start, null, null, topic, null, null, null, null, null, null, null);
     }
 
     /** Fills what is left out from an existing schedule, except fields that do not go with those that are given. */

@@ -1,10 +1,13 @@
 package io.ternmq.http.api;
 
 import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.NumberedOffset;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.admin.common.PurgePlan;
+import io.ternmq.admin.common.TopicDeletionPlan;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
@@ -24,6 +27,9 @@ public final class TopicResource {
 
     private static final Parameter<TopicAdmin.Sort> SORT =
             Parameter.oneOf("sort", TopicAdmin.Sort.class, "The sort order; by name by default.");
+
+    private static final Parameter<Long> MESSAGES_MAX = Parameter.count(
+            "messages-max", "Rejects the deletion if the topic has more stored and delayed messages than this.");
 
     private TopicResource() {}
 
@@ -45,6 +51,9 @@ public final class TopicResource {
             return new TopicAdmin.Change(partitions, type, compacted, readable, writable, attributes);
         }
     }
+
+    /** @param before deletes only the messages before these offsets */
+    public record PurgeBody(@Nullable List<OffsetBody> before) {}
 
     public record TopicPurge(long purged) {}
 
@@ -75,16 +84,15 @@ public final class TopicResource {
                         .requires(RequiredRole.LOGIN)
                         .responds(TopicView.class, TopicResource::put),
                 Operation.delete(TOPIC, "Deletes a topic with its messages and all group offsets for it.")
+                        .with(MESSAGES_MAX)
                         .requires(RequiredRole.LOGIN)
-                        .returns(
-                                TopicView.class, (call, admin) -> admin.topics().delete(call.path("topic"))),
+                        .returns(TopicView.class, TopicResource::delete),
                 Operation.post(
                                 TOPIC + "/purge",
                                 "Deletes a topic's stored messages; the topic, its offsets and its delayed messages stay.")
+                        .accepts(PurgeBody.class)
                         .requires(RequiredRole.LOGIN)
-                        .returns(
-                                TopicPurge.class,
-                                (call, admin) -> new TopicPurge(admin.topics().purge(call.path("topic")))),
+                        .responds(TopicPurge.class, TopicResource::purge),
                 Operation.get(
                                 TOPIC + "/partitions",
                                 "Lists the partitions of a topic with their offset and time ranges.")
@@ -121,5 +129,22 @@ public final class TopicResource {
                     ? admin.topics().put(call.path("topic"), change)
                     : admin.topics().putWithTotal(call.path("topic"), body.totalPartitions, change);
         });
+    }
+
+    private static TopicView delete(HttpCall call, AdminAreas admin) {
+        Long messagesMax = call.get(MESSAGES_MAX);
+        return messagesMax == null
+                ? admin.topics().delete(call.path("topic"))
+                : TopicDeletionPlan.applyWithin(admin, call.path("topic"), messagesMax);
+    }
+
+    private static void purge(HttpCall call) {
+        String topic = call.path("topic");
+        List<OffsetBody> before = call.body(PurgeBody.class, new PurgeBody(null)).before;
+        List<NumberedOffset> ends = before == null ? null : OffsetBody.offsets(before);
+        call.respond(admin -> new TopicPurge(
+                ends == null
+                        ? admin.topics().purge(topic)
+                        : PurgePlan.of(admin, topic, ends).apply(admin)));
     }
 }

@@ -16,6 +16,7 @@ import io.ternmq.Lag;
 import io.ternmq.Lease;
 import io.ternmq.Message;
 import io.ternmq.MessageSelection;
+import io.ternmq.OffsetChange;
 import io.ternmq.Partition;
 import io.ternmq.Producer;
 import io.ternmq.Reader;
@@ -29,6 +30,7 @@ import io.ternmq.SendReceipt;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.TopicMessages;
+import io.ternmq.TopicPurge;
 import io.ternmq.UnavailableException;
 import io.ternmq.contract.EngineFeature;
 import io.ternmq.contract.model.LogModel.Entry;
@@ -116,7 +118,16 @@ final class LogCalls extends Part {
             case SCHEDULE -> schedule();
             case RESIZE -> resize();
             case PURGE -> {
-                assertThat(mq.admin().purgeTopic(topic))
+                TopicPurge plan = mq.admin().planPurge(topic);
+                assertThat(plan.messages())
+                        .as("the plan of %s, before %s", plan.topic(), plan.before())
+                        .isEqualTo(model.entries().size());
+                assertThat(mq.admin().previewRetention(topic, Map.of("retention.time", "forever")))
+                        .isZero();
+                assertThat(
+                                random.nextBoolean()
+                                        ? mq.admin().purgeTopic(plan)
+                                        : mq.admin().purgeTopic(topic))
                         .as("purged")
                         .isEqualTo(model.entries().size());
                 model.purge();
@@ -505,7 +516,14 @@ final class LogCalls extends Part {
                     model.entries().stream().map(Entry::partition).toList(),
                     partition -> model.offsetAt(partition, time));
             eventually(() -> assertThat(admin.previewReset(group, topic, time)).isEqualTo(model.preview(offsets)));
-            admin.reset(group, topic, time);
+            if (random.nextBoolean()) {
+                admin.reset(group, topic, time);
+            } else {
+                OffsetChange plan = admin.planReset(group, topic, time);
+                OffsetChange done = admin.reset(group, topic, plan.offsets());
+                assertThat(done.effect()).isEqualTo(plan.effect());
+                assertThat(done.undo()).isEqualTo(plan.undo());
+            }
         }
         model.reset(offsets);
         if (target.has(EngineFeature.JOINING)) { // an outbox remembers the id instead

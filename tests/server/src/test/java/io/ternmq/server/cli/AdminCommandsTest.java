@@ -180,6 +180,43 @@ class AdminCommandsTest {
     }
 
     @Test
+    void aDryRunChangesNothingAndItsBoundsHold() throws Exception {
+        start("server.shards=2");
+        tern.succeed("topic create orders --partitions 3");
+        tern.succeed("group create billing");
+        tern.succeed("group reset billing --topic orders --to earliest");
+        tern.succeed("pub orders --body x --count 6");
+        tern.succeed("pub orders --body x --delay 1h");
+
+        tern.succeed("topic set orders --retention 1h --dry-run");
+        assertThat(tern.out()).contains("retention default -> 1h", "would delete 0 of 6 messages");
+        tern.fail("topic set orders --retention soon --dry-run");
+        tern.succeed("topic delete orders --dry-run");
+        assertThat(tern.out()).contains("would be deleted with its 6 messages, 1 delayed messages");
+        tern.succeed("group delete billing --dry-run");
+        assertThat(tern.out()).contains("0=0,1=0,2=0", "would be deleted: 6 unconsumed messages");
+        tern.succeed("group remove-topic billing orders --dry-run");
+        tern.fail("group skip billing --topic orders --partition 1 --offset 99 --dry-run");
+        tern.succeed("topic purge orders --dry-run --json");
+        String before = tern.json().text("before", "");
+        tern.succeed("group skip billing --topic orders --offset 0 --dry-run --partition " + before.charAt(0));
+        tern.succeed("group reset billing --topic orders --to latest --dry-run --json");
+        String offsets = tern.json().text("offsets", "");
+        tern.succeed("pub orders --body later --count 4");
+
+        tern.fail("topic delete orders --messages-max 7");
+        tern.fail("group reset billing --topic orders --offsets " + offsets + ",3=0");
+        tern.succeed("group reset billing --topic orders --offsets " + offsets);
+        assertThat(tern.err())
+                .contains("6 skipped", "to undo this: tern group reset billing --topic orders --offsets 0=0,1=0,2=0");
+        tern.succeed("topic purge orders --yes --before " + before);
+        assertThat(tern.out()).contains("purged 6 messages");
+        tern.succeed("topic delete orders --messages-max 5");
+        tern.succeed("audit --json");
+        assertThat(tern.out()).contains("\"undo\":\"0=0,1=0,2=0\"", "\"purged\":\"6\"", "\"messages\":\"4\"");
+    }
+
+    @Test
     void aTopicIsRemovedFromAGroup() throws Exception {
         start();
         tern.succeed("pub orders --body x --count 3");
@@ -231,7 +268,7 @@ class AdminCommandsTest {
         tern.succeed("group describe render");
         assertThat(tern.out()).contains("fair-by tenant, concurrency-per-key 1, rate-per-key 1000");
         tern.succeed("group set-key render acme --reset");
-        assertThat(tern.out()).contains("weight 3 -> 1, rate 0.5 -> 1000, consuming off -> on");
+        assertThat(tern.out()).contains("weight 3 -> 1, rate 0.5 -> 1000");
     }
 
     @Test

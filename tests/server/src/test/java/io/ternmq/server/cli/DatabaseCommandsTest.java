@@ -9,6 +9,9 @@ import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.protocol.message.PropertyNames;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class DatabaseCommandsTest {
 
     @Test
-    void topicsMessagesGroupsAndDeadLetters() {
+    void topicsMessagesGroupsAndDeadLetters() throws IOException {
         String url = DatabaseServer.shared(DatabaseKind.POSTGRESQL).url();
         var tern = new ServerCommands(url);
 
@@ -47,6 +50,16 @@ class DatabaseCommandsTest {
         tern.succeed("group describe billing");
         assertThat(tern.out()).startsWith("group billing: 0 members, lag 0\n");
         tern.succeed("group reset billing --topic orders --to earliest");
+        tern.succeed("definitions export");
+        String exported = tern.out();
+        Path file = Files.createTempFile("definitions", ".yaml");
+        Files.writeString(file, exported.replace("retriesMax: 16", "retriesMax: 15"));
+        tern.succeed("apply " + file + " --prune");
+        assertThat(tern.out()).isEqualTo("updated group billing: retriesMax 16 -> 15\n1 change applied\n");
+        Files.writeString(file, exported + "users: [{name: shop}]\n");
+        tern.fail("apply " + file);
+        assertThat(tern.err()).contains("only for a server");
+        Files.delete(file);
         tern.succeed("group list --json");
         assertThat(tern.out()).contains("{\"group\":\"billing\",\"members\":0,\"lag\":1,\"paused\":\"no\"}");
         redrivesADeadLetterOnce(tern, url);

@@ -41,6 +41,8 @@ class UsageTest {
                 "group create",
                 "group set",
                 "group remove-topic",
+                "apply",
+                "definitions export",
                 "group pause",
                 "group resume",
                 "group delete",

@@ -35,6 +35,7 @@ final class GroupGrants {
             Map.entry("offsets.fairKeys", GroupGrants::fairKeys),
             Map.entry("offsets.checkpoint", GroupGrants::inTopic),
             Map.entry("offsets.skip", GroupGrants::inTopic),
+            Map.entry("offsets.previewSkip", GroupGrants::inTopic),
             Map.entry("offsets.copy", GroupGrants::copy));
 
     private GroupGrants() {}

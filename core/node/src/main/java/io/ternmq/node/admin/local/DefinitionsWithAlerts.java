@@ -29,6 +29,11 @@ public record DefinitionsWithAlerts(DefinitionAdmin queue, ShardAlerts alerts) i
     }
 
     @Override
+    public void check(Document document) {
+        queue.check(document);
+    }
+
+    @Override
     public Imported load(Document document) {
         document.check();
         List<String> skipped = new ArrayList<>();

@@ -2,6 +2,7 @@ package io.ternmq.node.admin.merge;
 
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.Merges;
+import io.ternmq.admin.NumberedOffset;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.common.PageSize;
@@ -16,16 +17,29 @@ import org.jspecify.annotations.Nullable;
 record AllOffsets(ShardCalls calls) implements OffsetAdmin {
     @Override
     public Reset preview(String group, Target target) {
-        return reset(target, admin -> admin.offsets().preview(group, target));
+        Reset preview = reset(target, admin -> admin.offsets().preview(group, target));
+        NumberedOffset.requireKnown(
+                Objects.requireNonNullElse(target.offsets(), List.of()),
+                NumberedOffset.byPartition(preview.offsets()).keySet());
+        return preview;
+    }
+
+    /** Lets every shard check its offsets before any shard moves. */
+    private void check(String group, Target target) {
+        if (target.offsets() != null) {
+            Reset unused = preview(group, target);
+        }
     }
 
     @Override
     public Reset reset(String group, Target target) {
+        check(group, target);
         return reset(target, admin -> admin.offsets().reset(group, target));
     }
 
     @Override
     public Reset forceReset(String group, Target target, boolean maySkip) {
+        check(group, target);
         return reset(target, admin -> admin.offsets().forceReset(group, target, maySkip));
     }
 
@@ -99,6 +113,11 @@ record AllOffsets(ShardCalls calls) implements OffsetAdmin {
 
     @Override
     public void skip(String group, String topic, int partition, long offset) {
+        throw calls.shardRequired();
+    }
+
+    @Override
+    public Skip previewSkip(String group, String topic, int partition, long offset) {
         throw calls.shardRequired();
     }
 

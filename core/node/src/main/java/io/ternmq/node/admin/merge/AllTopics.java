@@ -3,6 +3,7 @@ package io.ternmq.node.admin.merge;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Merges;
+import io.ternmq.admin.NumberedOffset;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.TopicAdmin;
@@ -173,6 +174,16 @@ final class AllTopics implements TopicAdmin {
     @Override
     public long purge(String name) {
         return calls.broadcast(admin -> admin.topics().purge(name), Long::sum);
+    }
+
+    @Override
+    public long purgeWithin(String name, List<NumberedOffset> ends) {
+        return calls.broadcast(admin -> admin.topics().purgeWithin(name, ends), Long::sum);
+    }
+
+    @Override
+    public long countOlder(String name, long ageMs) {
+        return calls.merged(admin -> admin.topics().countOlder(name, ageMs), Long::sum);
     }
 
     @Override

@@ -1,0 +1,66 @@
+package io.ternmq.http.api;
+
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.Quota;
+import io.ternmq.http.api.DefinitionDocument.QuotaEntry;
+import java.util.List;
+import java.util.Map;
+
+/** The quotas of a {@link DefinitionPlan}. */
+final class QuotaSection implements DefinitionSection<QuotaEntry> {
+    private final AdminAreas admin;
+    private final Map<String, QuotaEntry> current;
+
+    QuotaSection(AdminAreas admin) {
+        this.admin = admin;
+        this.current = DefinitionDocument.byName(
+                DefinitionPlan.ifSupported(() -> admin.accounts().quotas()).orElse(List.of()).stream()
+                        .filter(view -> !view.own().equals(Quota.NONE))
+                        .map(view -> QuotaEntry.of(view.user(), view.own()))
+                        .toList(),
+                QuotaEntry::user);
+    }
+
+    @Override
+    public String kind() {
+        return "quota";
+    }
+
+    @Override
+    public Map<String, QuotaEntry> current() {
+        return current;
+    }
+
+    @Override
+    public Completed<QuotaEntry> complete(String user, QuotaEntry given, boolean keeps) {
+        Quota quota = given.quota().orElse((keeps ? current.getOrDefault(user, given) : given).quota());
+        quota.checkLimits();
+        if (given.quota().equals(Quota.NONE)) {
+            throw AdminException.invalid("quota " + user + ": no limit (expected: at least one)");
+        }
+        return Completed.of(QuotaEntry.of(user, quota));
+    }
+
+    /** Throws if the queue has no quotas. */
+    @Override
+    public void check(List<QuotaEntry> entries) {
+        var unused = admin.accounts().quota(Quota.DEFAULT_USER);
+    }
+
+    @Override
+    public void put(List<Completed<QuotaEntry>> entries) {
+        entries.forEach(entry -> replace(
+                DefinitionDocument.requireName(entry.stored().user()),
+                entry.stored().quota()));
+    }
+
+    @Override
+    public void delete(String user) {
+        replace(user, Quota.NONE);
+    }
+
+    private void replace(String user, Quota limits) {
+        var unused = admin.accounts().changeQuota(user, limits, List.of(Quota.Kind.values()), false);
+    }
+}

@@ -1,0 +1,79 @@
+package io.ternmq.http.api;
+
+import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.AlertRule;
+import io.ternmq.http.api.AlertResource.RuleJson;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/** The alert rules of a {@link DefinitionPlan}. */
+final class RuleSection implements DefinitionSection<RuleJson> {
+    private static final Map<String, RuleJson> BUILT_IN = byName(AlertRule.defaults());
+
+    private final AdminAreas admin;
+    private final Map<String, RuleJson> current;
+    private final Set<String> channels;
+
+    /** @param channels the names of those that exist once the plan is applied */
+    RuleSection(AdminAreas admin, List<AlertRule> rules, Set<String> channels) {
+        this.admin = admin;
+        this.current = byName(rules);
+        this.channels = channels;
+    }
+
+    private static Map<String, RuleJson> byName(List<AlertRule> rules) {
+        return DefinitionDocument.byName(rules.stream().map(RuleJson::of).toList(), RuleJson::name);
+    }
+
+    @Override
+    public String kind() {
+        return "alert rule";
+    }
+
+    @Override
+    public Map<String, RuleJson> current() {
+        return current;
+    }
+
+    @Override
+    public Completed<RuleJson> complete(String name, RuleJson given, boolean keeps) {
+        RuleJson old = current.getOrDefault(name, given);
+        var onlyMetric = new RuleJson(name, old.watch(), null, null, null, null, null, null, null);
+        AlertRule rule = given.keeping(keeps ? old : BUILT_IN.getOrDefault(name, onlyMetric))
+                .rule(name);
+        for (String channel : rule.channels()) {
+            if (!channels.contains(channel)) {
+                throw AdminException.invalid(
+                        "alert rule " + name + ": channel: " + channel + " (expected: one of " + channels + ")");
+            }
+        }
+        return Completed.of(RuleJson.of(rule));
+    }
+
+    /** Throws if the queue has no alerts. */
+    @Override
+    public void check(List<RuleJson> entries) {
+        var unused = admin.alerts().rules();
+    }
+
+    @Override
+    public void put(List<Completed<RuleJson>> entries) {
+        entries.stream()
+                .map(Completed::stored)
+                .forEach(rule -> admin.alerts().putRule(rule.rule(DefinitionDocument.requireName(rule.name()))));
+    }
+
+    @Override
+    public void delete(String name) {
+        var unused = admin.alerts().deleteRule(name);
+    }
+
+    /** The deletion of a built-in rule only resets it. */
+    @Override
+    public boolean isBuiltIn(String name) {
+        return Objects.equals(BUILT_IN.get(name), current.get(name));
+    }
+}
