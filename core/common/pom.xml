@@ -47,7 +47,8 @@
       <!-- A general JSON parser, to compare ours with. -->
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
-      <scope>test</scope>
+      <!-- only for JsonField, whose users bring it themselves -->
+      <optional>true</optional>
     </dependency>
     <dependency>
       <!-- The official codec: what it reads and writes is what ours must. -->

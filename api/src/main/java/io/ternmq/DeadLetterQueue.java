@@ -15,7 +15,7 @@ public interface DeadLetterQueue {
     /**
      * Counts the dead letters that need attention.
      *
-     * @return the number that have been neither retried nor redriven
+     * @return the number that have not been retried, redriven or discarded
      */
     long unresolved();
 
@@ -26,6 +26,22 @@ public interface DeadLetterQueue {
      * @return a lazy stream, as for {@link TopicMessages#browse}; empty if the group has none
      */
     Stream<DeadLetter> browse(MessageSelection selection);
+
+    /**
+     * Like {@link #browse(MessageSelection)}, and also selects by error and original topic.
+     *
+     * @param selection which dead letters, and in which direction
+     * @return a lazy stream; empty if the group has none
+     */
+    Stream<DeadLetter> select(DeadLetterSelection selection);
+
+    /**
+     * Counts the selected dead letters that are unresolved, and changes nothing. It reads all that are unresolved.
+     *
+     * @param selection which dead letters; its direction is ignored
+     * @return the plan, which can then retry, redrive or discard them
+     */
+    DeadLetterPlan plan(DeadLetterSelection selection);
 
     /**
      * Looks up a dead letter.
@@ -73,6 +89,14 @@ public interface DeadLetterQueue {
      * @throws InvalidRequestException if there is no such dead letter
      */
     void redrive(String id, UnaryOperator<Message> edit);
+
+    /**
+     * Marks a dead letter as resolved, and sends nothing. It stays until retention or a purge deletes it.
+     *
+     * @param id a handle or a message id
+     * @throws InvalidRequestException if there is no such dead letter
+     */
+    void discard(String id);
 
     /**
      * Deletes all of the group's dead letters.

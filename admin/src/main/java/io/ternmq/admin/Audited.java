@@ -10,7 +10,7 @@ import java.util.Map;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface Audited {
-    /** The action in the audit log, such as {@code group reset}. */
+    /** The action in the audit log, such as {@code group reset}. A parameter named {@code action} is appended to it. */
     String value();
 
     /**

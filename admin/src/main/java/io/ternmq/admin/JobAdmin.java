@@ -11,7 +11,7 @@ public interface JobAdmin {
 
     Job get(long id);
 
-    /** Returns the outcomes of the job's first 1,000 steps in each shard. */
+    /** Returns the outcomes of the job's first 1,000 steps in each shard, and of 1,000 later ones that failed. */
     List<StepOutcome> outcomes(long id);
 
     /** Stops a job. Completed steps are not undone. */

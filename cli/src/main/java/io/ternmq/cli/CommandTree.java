@@ -64,6 +64,7 @@ final class CommandTree {
         commands.put("pub", () -> MessageCommandFactory.pub(context));
         commands.put("sub", () -> MessageCommandFactory.sub(context));
         commands.put("list", () -> MessageCommandFactory.list(context));
+        commands.put("trace", () -> MessageCommandFactory.trace(context));
         commands.put("topic", () -> topic(arguments));
         commands.put("group", () -> group(arguments));
         commands.put("dlq", () -> dlq(arguments));

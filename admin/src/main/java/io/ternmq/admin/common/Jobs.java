@@ -12,8 +12,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +23,11 @@ public final class Jobs implements JobAdmin {
     public static final int RUNNING_MAX = 16;
     static final int ENDED_MAX = 100;
     static final int FAILURES_MAX = 20;
-    /** The maximum number of step outcomes kept per job. The outcomes of later steps are not recorded. */
+    /** A job keeps the outcomes of this many steps, and after them those of failures until it has twice as many. */
     static final int OUTCOMES_MAX = 1_000;
+
+    /** A job is aborted after this many consecutive ticks in which the queue was busy. */
+    private static final int BUSY_TICKS_MAX = 100;
 
     private static final int TICKS_PER_SECOND = 10;
     private static final long SECOND_MS = 1_000;
@@ -36,15 +37,12 @@ public final class Jobs implements JobAdmin {
     private final LongSupplier clockMs;
     private final Supplier<@Nullable String> label;
     private final LongSupplier newId;
-    private final Function<RuntimeException, @Nullable String> rejection;
     private final BiConsumer<String, Throwable> errorLog;
     private final Runnable onTooMany;
 
     /**
      * @param clockMs epoch milliseconds
      * @param label the shard's name in outcomes; null if there is only one
-     * @param rejection classifies an exception thrown by a step: returns an error text if only that step fails, or null
-     *     to abort the whole job
      * @param onTooMany is called when a job is rejected because {@link #RUNNING_MAX} are running
      */
     public Jobs(
@@ -52,11 +50,9 @@ public final class Jobs implements JobAdmin {
             LongSupplier clockMs,
             LongSupplier newId,
             Supplier<@Nullable String> label,
-            Function<RuntimeException, @Nullable String> rejection,
             BiConsumer<String, Throwable> errorLog,
             Runnable onTooMany) {
         this.onTooMany = onTooMany;
-        this.rejection = rejection;
         this.errorLog = errorLog;
         this.newId = newId;
         this.label = label;
@@ -67,17 +63,12 @@ public final class Jobs implements JobAdmin {
     /** The work of a job. Called by one admin thread at a time. */
     public interface Work {
         /**
-         * Performs at most {@code countMax} steps, or returns false if none is left. A rejection fails only one step.
+         * Performs at most {@code countMax} steps, and returns whether any may be left. An exception aborts the job,
+         * unless it says that the queue is busy.
          *
-         * @param done gets the subject of each step that succeeds, such as a message id
+         * @param outcomes gets the subject of each step, such as a message id, and its problem; null after a success
          */
-        boolean perform(long countMax, Consumer<String> done);
-
-        /** Returns the subject of the step that has just been rejected. */
-        String rejectedSubject();
-
-        /** Called once after the last step, even if that step failed. */
-        void end();
+        boolean perform(long countMax, BiConsumer<String, @Nullable String> outcomes);
     }
 
     @Override
@@ -173,6 +164,7 @@ public final class Jobs implements JobAdmin {
         private long done;
         private long failed;
         private int tick;
+        private int busyTicks;
 
         Run(long id, String name, String group, long total, int perSecond, Work work, Instant started) {
             this.id = id;
@@ -196,37 +188,37 @@ public final class Jobs implements JobAdmin {
             State next = State.FAILED;
             try {
                 next = steps();
+                busyTicks = 0;
+            } catch (AdminException rejection) {
+                if (rejection.kind() == AdminException.Kind.BUSY && ++busyTicks < BUSY_TICKS_MAX) {
+                    next = State.RUNNING;
+                } else {
+                    abort(rejection.detail());
+                }
             } catch (RuntimeException failure) {
-                abort(failure);
+                errorLog.accept("Job " + id + " failed: " + name, failure);
+                abort(failure.toString());
             } finally {
-                state = next == State.RUNNING ? next : end(next);
+                state = next;
             }
             if (state == State.RUNNING && !threads.isShutdown()) {
                 var unused = threads.schedule(this::tick, SECOND_MS / TICKS_PER_SECOND, TimeUnit.MILLISECONDS);
             }
         }
 
-        private State end(State last) {
-            try {
-                work.end();
-                return last;
-            } catch (RuntimeException failure) {
-                abort(failure);
-                return State.FAILED;
-            }
+        private synchronized void abort(String reason) {
+            failures.add(reason);
         }
 
-        private synchronized void abort(RuntimeException failure) {
-            errorLog.accept("Job " + id + " failed: " + name, failure);
-            failures.add(failure.toString());
-        }
-
+        /** Gives up the thread after a second, because a search can go on for long without a step. */
         private State steps() {
             tick++;
             long stepCount =
                     (long) perSecond * tick / TICKS_PER_SECOND - (long) perSecond * (tick - 1) / TICKS_PER_SECOND;
-            for (long end = attempted() + stepCount; attempted() < end && !stopRequested; ) {
-                if (!perform(end - attempted())) {
+            long deadlineMs = clockMs.getAsLong() + SECOND_MS;
+            long end = attempted() + stepCount;
+            while (attempted() < end && !stopRequested && clockMs.getAsLong() < deadlineMs) {
+                if (!work.perform(end - attempted(), this::record)) {
                     return State.DONE;
                 }
             }
@@ -235,19 +227,6 @@ public final class Jobs implements JobAdmin {
 
         private synchronized long attempted() {
             return done + failed;
-        }
-
-        private boolean perform(long countMax) {
-            try {
-                return work.perform(countMax, subject -> record(subject, null));
-            } catch (RuntimeException failure) {
-                String problem = rejection.apply(failure);
-                if (problem == null) {
-                    throw failure;
-                }
-                record(work.rejectedSubject(), problem);
-                return true;
-            }
         }
 
         private synchronized void record(String subject, @Nullable String problem) {
@@ -259,7 +238,7 @@ public final class Jobs implements JobAdmin {
                     failures.add(problem);
                 }
             }
-            if (outcomes.size() < OUTCOMES_MAX) {
+            if (outcomes.size() < (problem == null ? OUTCOMES_MAX : 2 * OUTCOMES_MAX)) {
                 outcomes.add(new StepOutcome(subject, problem, label.get()));
             }
         }

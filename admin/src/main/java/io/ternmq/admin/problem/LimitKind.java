@@ -202,10 +202,17 @@ public enum LimitKind {
     REDRIVEN_DEAD_LETTERS(
             Effect.REJECTS_CLIENT,
             Unit.COUNT,
-            "dead letters of a group that are redriven before an older one",
+            "dead letters of a group that are resolved before an older one, below feature level 7",
             Size.fixed(1_000),
-            "Further ones cannot be redriven individually.",
-            "redrive the oldest dead letter, or all of them"),
+            "Further ones cannot be resolved.",
+            "finalize the upgrade, or resolve the oldest dead letters"),
+    RESOLVED_DEAD_LETTERS(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "blocks of 2,048 dead letters of a group in which some are resolved before an older one",
+            Size.fixed(4_096),
+            "Dead letters of further blocks cannot be resolved.",
+            "resolve the oldest dead letters"),
 
     // Stored state
     PENDING_TRANSACTIONS(

@@ -278,7 +278,7 @@ public enum ProblemKind {
             Weight.WARNING,
             "groups",
             "these messages have not been processed",
-            "read them with 'tern dlq show', then retry or purge them"),
+            "count them with 'tern dlq list GROUP', then retry or discard them"),
     PROBLEMS_OMITTED(
             Weight.WARNING,
             "groups",

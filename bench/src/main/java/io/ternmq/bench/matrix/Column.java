@@ -10,6 +10,9 @@ interface Column {
     /** The length of a list that shows only the first messages. */
     int PAGE = 20;
 
+    /** A word in the error of every failed attempt. */
+    String ERROR = "meant";
+
     /** What a list shows. */
     enum Listing {
         /** Every message, read by offset. */
@@ -61,7 +64,12 @@ interface Column {
         throw new UnsupportedOperationException(listing.name());
     }
 
-    /** Retries all dead letters. It is offered together with {@link Listing#DEAD_LETTERS}. */
+    /** Returns the number of dead letters of the most frequent error. It is offered together with {@link #redrive}. */
+    default long countByError(Sample sample) throws Exception {
+        throw new UnsupportedOperationException("count by error");
+    }
+
+    /** Retries the dead letters that have {@link #ERROR}, which all do. It is offered together with {@link Listing#DEAD_LETTERS}. */
     default void redrive(Sample sample) throws Exception {
         throw new UnsupportedOperationException("redrive");
     }

@@ -94,8 +94,15 @@ record CommandColumn(Path program, Path directory, JavaColumn java) implements C
     }
 
     @Override
+    public long countByError(Sample sample) throws IOException, InterruptedException {
+        return Long.parseLong(new JsonFields(Files.readAllBytes(run("dlq list " + sample.topic() + " --json")))
+                .all("count")
+                .get(0));
+    }
+
+    @Override
     public void redrive(Sample sample) throws IOException, InterruptedException {
-        run("dlq retry " + sample.topic() + " --all --rate 100000");
+        run("dlq retry " + sample.topic() + " --error " + ERROR + " --rate 1000000");
     }
 
     @Override

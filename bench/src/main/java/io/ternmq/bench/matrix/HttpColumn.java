@@ -82,7 +82,7 @@ record HttpColumn(String address, JavaColumn java) implements Column {
                 JsonFields taken = request("POST", take, "");
                 List<byte[]> bodies = taken.bodies();
                 for (int i = 0; i < bodies.size(); i++) {
-                    String outcome = deliveries.handle(bodies.get(i)) ? "/acknowledge" : "/give-back";
+                    String outcome = deliveries.handle(bodies.get(i)) ? "/acknowledge" : "/give-back?reason=" + ERROR;
                     request("POST", "/leases/" + taken.all("lease").get(i) + outcome, "");
                 }
             }
@@ -113,9 +113,16 @@ record HttpColumn(String address, JavaColumn java) implements Column {
     }
 
     @Override
+    public long countByError(Sample sample) throws IOException, InterruptedException {
+        return Long.parseLong(request("GET", "/dead-letters/plan?group=" + sample.topic(), null)
+                .all("count")
+                .get(1));
+    }
+
+    @Override
     public void redrive(Sample sample) throws IOException, InterruptedException {
-        JsonFields job =
-                request("POST", "/groups/" + sample.topic() + "/dead-letters/retry", "{\"perSecond\":1000000}");
+        JsonFields job = request(
+                "POST", "/groups/" + sample.topic() + "/dead-letters/retry?error=" + ERROR, "{\"perSecond\":1000000}");
         while (job.all("state").get(0).equalsIgnoreCase("running")) {
             Thread.sleep(2); // a job announces no end
             job = request("GET", "/jobs/" + job.all("id").get(0), null);

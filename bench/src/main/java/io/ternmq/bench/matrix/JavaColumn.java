@@ -2,6 +2,7 @@ package io.ternmq.bench.matrix;
 
 import io.ternmq.ConsumerBuilder;
 import io.ternmq.DeadLetter;
+import io.ternmq.DeadLetterSelection;
 import io.ternmq.DelayedQueue;
 import io.ternmq.Filter;
 import io.ternmq.Message;
@@ -156,8 +157,22 @@ final class JavaColumn implements Column {
     }
 
     @Override
+    public long countByError(Sample sample) {
+        return queue.admin()
+                .deadLetters(sample.topic())
+                .plan(DeadLetterSelection.ALL)
+                .causes()
+                .get(0)
+                .count();
+    }
+
+    @Override
     public void redrive(Sample sample) {
-        long count = queue.admin().deadLetters(sample.topic()).retryAll();
+        long count = queue.admin()
+                .deadLetters(sample.topic())
+                .plan(DeadLetterSelection.ALL.error(ERROR))
+                .retry(progress -> {})
+                .resolved();
         CellRound.require(count == sample.count(), count + " were retried (expected: " + sample.count() + ")");
     }
 

@@ -96,6 +96,10 @@ public enum Row {
         round.reject();
         if (column.listings().contains(Listing.DEAD_LETTERS)) {
             round.list("list", Listing.DEAD_LETTERS, number -> true);
+            round.time("count by error", Baseline.CONSUME, sample.count(), () -> {
+                long count = column.countByError(sample);
+                CellRound.require(count == sample.count(), count + " were counted (expected: " + sample.count() + ")");
+            });
             round.time("redrive", Baseline.SEND, sample.count(), () -> column.redrive(sample));
             round.verifyRedriven();
         } else {

@@ -84,7 +84,7 @@ public final class DecodingFormat implements AutoCloseable {
         return key == null ? DecodedRecord.PLAIN : decode(key);
     }
 
-    private DecodedRecord decode(byte[] bytes) {
+    public DecodedRecord decode(byte[] bytes) {
         int id = DecodedRecord.schemaIdOf(bytes);
         return id == 0 ? DecodedRecord.PLAIN : decode(bytes, id);
     }

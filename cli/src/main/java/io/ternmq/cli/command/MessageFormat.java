@@ -178,9 +178,9 @@ public final class MessageFormat {
         }
     }
 
-    /** JSON allows some control characters in strings, which a terminal would obey. */
-    private static String escaped(String json) {
-        return CONTROL.matcher(json)
+    /** Escapes the control characters in users' text, which a terminal would obey. JSON allows some in its strings. */
+    public static String escaped(String text) {
+        return CONTROL.matcher(text)
                 .replaceAll(found -> "\\\\u%04x".formatted((int) found.group().charAt(0)));
     }
 

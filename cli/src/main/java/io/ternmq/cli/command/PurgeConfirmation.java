@@ -21,20 +21,20 @@ public final class PurgeConfirmation {
     }
 
     public boolean isConfirmed(CommandContext context, String what) throws IOException {
-        return yes || ask(context, what, "nothing was purged");
+        return yes || ask(context, "Delete " + what + " permanently?", "nothing was purged");
     }
 
     /** Asks only on a terminal, for a command that scripts have always run without the option. */
     public boolean isConfirmedOnTerminal(CommandContext context, String what) throws IOException {
-        return !asksOnTerminal(context) || ask(context, what, "nothing was deleted");
+        return !asksOnTerminal(context) || ask(context, "Delete " + what + " permanently?", "nothing was deleted");
     }
 
     public boolean asksOnTerminal(CommandContext context) {
         return !yes && context.console().terminal();
     }
 
-    private static boolean ask(CommandContext context, String what, String declined) throws IOException {
-        context.err().print("Delete " + what + " permanently? Type 'yes': ");
+    public static boolean ask(CommandContext context, String question, String declined) throws IOException {
+        context.err().print(question + " Type 'yes': ");
         context.err().flush();
         var reader = new BufferedReader(new InputStreamReader(context.console().in(), StandardCharsets.UTF_8));
         String answer = reader.readLine();

@@ -11,7 +11,9 @@ import io.ternmq.cli.terminal.UsageException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * A group's dead letters in one shard, as they were when the command began. Offsets are unique only within a shard.
@@ -20,7 +22,6 @@ import java.util.function.Predicate;
  *     because they may be messages that this command redrove and that failed again.
  */
 record DeadLetterShard(String group, DeadLetterAdmin admin, long firstOffset, long endOffset) {
-    private static final int PAGE_SIZE = DeadLetterAdmin.OFFSETS_MAX;
 
     /** @throws InvalidRequestException if the group has no dead letters */
     static List<DeadLetterShard> all(ServerAdmin admin, String group) {
@@ -41,15 +42,33 @@ record DeadLetterShard(String group, DeadLetterAdmin admin, long firstOffset, lo
         return found;
     }
 
-    record Located(DeadLetterShard shard, DeadLetter letter) {}
+    /** Returns the number of the group's dead letters that are unresolved. */
+    static long left(ServerAdmin admin, String group) {
+        return admin.deadLetters().summaries().stream()
+                .filter(summary -> summary.group().equals(group))
+                .mapToLong(DeadLetterAdmin.Summary::left)
+                .sum();
+    }
 
-    static Located at(List<DeadLetterShard> shards, long offset) {
+    record Located(DeadLetterShard shard, DeadLetter letter) {
+        Located withoutBody() {
+            return new Located(
+                    shard,
+                    new DeadLetter(
+                            letter.group(),
+                            letter.message().truncatedTo(0),
+                            letter.originTopic(),
+                            letter.isRedriven()));
+        }
+    }
+
+    static Located at(List<DeadLetterShard> shards, long offset, int bodyBytesMax) {
         DeadLetterShard shard = shards.get(0);
         if (shards.size() > 1) {
             throw new UsageException("group '" + shard.group + "' has dead letters on " + shards.size()
                     + " brokers, so an offset is ambiguous; use --id");
         }
-        return shard.admin.read(shard.group, offset, false, 1, Integer.MAX_VALUE).items().stream()
+        return shard.admin.read(shard.group, offset, false, 1, bodyBytesMax).items().stream()
                 .filter(letter -> letter.message().offset() == offset)
                 .map(letter -> new Located(shard, letter))
                 .findFirst()
@@ -70,22 +89,13 @@ record DeadLetterShard(String group, DeadLetterAdmin admin, long firstOffset, lo
                         "no dead letter with id '" + id + "' of group " + shards.get(0).group));
     }
 
-    long count() {
-        return endOffset - firstOffset;
-    }
-
-    /**
-     * Reads the dead letters from an offset on, oldest first, and passes each page to the visitor. Stops when the
-     * visitor returns false.
-     */
-    void read(long from, boolean onlyLeft, int bodyBytesMax, Predicate<List<DeadLetter>> visitor) {
-        long offset = from;
-        while (offset < endOffset) {
-            Page<DeadLetter> page = admin.read(group, offset, onlyLeft, PAGE_SIZE, bodyBytesMax);
-            List<DeadLetter> letters = page.items().stream()
-                    .filter(letter -> letter.message().offset() < endOffset)
-                    .toList();
-            offset = visitor.test(letters) && page.next() != null ? Long.parseLong(page.next()) : endOffset;
-        }
+    /** Returns the selected dead letters, oldest first. Pages are read on demand. */
+    Stream<DeadLetter> read(DeadLetterAdmin.Selection selection, int pageSize) {
+        Function<String, Page<DeadLetter>> read =
+                cursor -> admin.select(group, selection, false, new Page.Request(cursor, pageSize), Integer.MAX_VALUE);
+        return Stream.iterate(
+                        read.apply(""), Objects::nonNull, page -> page.next() == null ? null : read.apply(page.next()))
+                .flatMap(page -> page.items().stream())
+                .takeWhile(letter -> letter.message().offset() < endOffset);
     }
 }

@@ -15,8 +15,10 @@ public final class DlqCommandFactory {
         Map<String, Supplier<CommandLine>> commands = new LinkedHashMap<>();
         commands.put("list", () -> new CommandLine(new DlqListCommand(context)));
         commands.put("show", () -> new CommandLine(new DlqShowCommand(context)));
+        commands.put("export", () -> new CommandLine(new DlqExportCommand(context)));
         commands.put("retry", () -> new CommandLine(new DlqRetryCommand(context)));
         commands.put("redrive", () -> new CommandLine(new DlqRedriveCommand(context)));
+        commands.put("discard", () -> new CommandLine(new DlqDiscardCommand(context)));
         commands.put("edit", () -> new CommandLine(new DlqEditCommand(context)));
         commands.put("purge", () -> new CommandLine(new DlqPurgeCommand(context)));
         return commands;

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
         name = "edit",
         description = {
             "Resends a modified copy of a dead letter: with --retry to its own group only, otherwise to every group of "
-                    + "its topic. Without --body or --file it opens the body in your editor (VISUAL, EDITOR). The original is unchanged and marked as redriven.",
+                    + "its topic. Without --body or --file it opens the body in your editor (VISUAL, EDITOR). The original is unchanged and marked as resolved.",
             "With --json it prints an object: group, offset, topic, id."
         },
         footer = {
@@ -59,7 +59,7 @@ final class DlqEditCommand extends QueueCommand {
         List<DeadLetterShard> shards = DeadLetterShard.all(admin, group);
         DeadLetterShard.Located found = change.id()
                 .map(id -> DeadLetterShard.withId(shards, id))
-                .orElseGet(() -> DeadLetterShard.at(shards, change.offset()));
+                .orElseGet(() -> DeadLetterShard.at(shards, change.offset(), Integer.MAX_VALUE));
         MessageView dead = found.letter().message();
         Optional<byte[]> body = change.body(dead.body());
         if (change.isUnchanged(dead.body(), body)) {

@@ -1,5 +1,7 @@
 package io.ternmq.cli.dlq;
 
+import io.ternmq.admin.DeadLetterAdmin.Action;
+import io.ternmq.admin.DeadLetterAdmin.Resolution;
 import io.ternmq.cli.argument.NameArguments;
 import io.ternmq.cli.command.CommandContext;
 import org.jspecify.annotations.Nullable;
@@ -12,22 +14,23 @@ import picocli.CommandLine.Option;
             "Publishes a group's dead letters to their original topics, so that every group of those topics "
                     + "receives them; the other groups are named on standard error. 'tern dlq retry' reaches only this "
                     + "group, and selects and marks dead letters in the same way.",
-            "With --json it prints an object: group, redriven, topics (counts by topic), failed (objects: offset, id,"
-                    + " reason), left, otherGroups."
+            "With --json it prints the object of 'tern dlq retry', with redriven in place of retried, and otherGroups."
         },
-        footer = {"  tern dlq redrive billing --all --rate 10", "  tern dlq redrive billing --offset 4 --offset 7"})
-final class DlqRedriveCommand extends DlqResendCommand {
-
+        footer = {
+            "  tern dlq redrive billing --all --rate 10",
+            "  tern dlq redrive billing --topic orders --to orders-v2",
+            "  tern dlq redrive billing --offset 4 --offset 7"
+        })
+final class DlqRedriveCommand extends DlqResolveCommand {
     @Option(names = "--to", paramLabel = "TOPIC", description = "publish to this topic instead of the original one")
     private @Nullable String topic;
 
     DlqRedriveCommand(CommandContext context) {
-        super(context, RedriveRun.Action.REDRIVE);
+        super(context);
     }
 
     @Override
-    @Nullable
-    String destination() {
-        return topic == null ? null : NameArguments.checkTopic(topic);
+    Resolution resolution() {
+        return Resolution.of(Action.REDRIVE, topic == null ? null : NameArguments.checkTopic(topic));
     }
 }

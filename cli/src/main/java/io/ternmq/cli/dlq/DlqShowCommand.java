@@ -1,21 +1,14 @@
 package io.ternmq.cli.dlq;
 
 import io.ternmq.admin.DeadLetterAdmin;
-import io.ternmq.admin.MessageView;
-import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.cli.argument.NameArguments;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.DecodingFormat;
 import io.ternmq.cli.command.QueueCommand;
 import io.ternmq.cli.terminal.ExitStatus;
-import io.ternmq.cli.terminal.Fields;
 import io.ternmq.cli.terminal.Ranges;
-import io.ternmq.client.json.JsonText;
-import io.ternmq.protocol.message.PropertyNames;
-import java.time.Instant;
-import java.util.Map;
-import java.util.Objects;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -30,7 +23,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "  tern dlq show billing",
-            "  tern dlq show billing --left --max 100 --json",
+            "  tern dlq show billing --left --error 'timed out' --max 100 --json",
             "  tern dlq show billing --from-offset 40"
         })
 final class DlqShowCommand extends QueueCommand {
@@ -44,14 +37,14 @@ final class DlqShowCommand extends QueueCommand {
     @Option(names = "--max", paramLabel = "N", description = "maximum number of messages (default: ${DEFAULT-VALUE})")
     private int countMax = 20;
 
-    @Option(names = "--left", description = "only those that were neither retried nor redriven")
+    @Option(names = "--left", description = "only those that are unresolved")
     private boolean onlyLeft;
 
     @Option(names = "--hex", description = "show bodies in hex, and decode none")
     private boolean hex;
 
-    private int shownCount;
-    private boolean isCut;
+    @Mixin
+    private final DeadLetterFilter filter = new DeadLetterFilter();
 
     DlqShowCommand(CommandContext context) {
         super(context);
@@ -68,40 +61,12 @@ final class DlqShowCommand extends QueueCommand {
     }
 
     private int showAll(DecodingFormat format) {
+        DeadLetterAdmin.Selection selection = filter.selection(context, fromOffset, onlyLeft);
         return server.administer(context, admin -> {
-            for (DeadLetterShard shard : DeadLetterShard.all(admin, group)) {
-                shard.read(fromOffset, onlyLeft, Integer.MAX_VALUE, letters -> {
-                    isCut |= letters.size() > countMax - shownCount;
-                    letters.stream().limit(countMax - shownCount).forEach(letter -> show(letter, format));
-                    return !isCut;
-                });
-            }
+            var printer = new DeadLetterPrinter(context, server.isDatabase(), format);
+            boolean isCut = printer.print(DeadLetterShard.all(admin, group), selection, countMax, common.json(), hex);
             context.reportCut("dlq show", isCut, "raise --max");
             return ExitStatus.OK;
         });
-    }
-
-    private void show(DeadLetterAdmin.DeadLetter letter, DecodingFormat format) {
-        shownCount++;
-
-        boolean redriven = letter.isRedriven();
-        String origin = Objects.requireNonNullElse(letter.originTopic(), "");
-        MessageView message = letter.message();
-        String failure = message.properties().getOrDefault(PropertyNames.FAILURE, "");
-        long failedMs = Long.parseLong(message.properties().getOrDefault(PropertyNames.FAILURE_MS, "0"));
-        if (common.json()) {
-            Map<String, Object> fields = format.fields(message);
-            // For a database, scripts expect the original topic, in which the partition is unknown.
-            if (server.isDatabase() && !origin.isEmpty()) {
-                fields.putAll(Fields.of("topic", origin, "partition", NumberedPartition.UNKNOWN));
-            }
-            fields.putAll(
-                    Fields.of("originTopic", origin, "redriven", redriven, "failure", failure, "failedMs", failedMs));
-            context.out().println(JsonText.line(fields));
-        } else {
-            String suffix = "  from=" + (origin.isEmpty() ? "?" : origin) + (redriven ? "  redriven" : "")
-                    + (failure.isEmpty() ? "" : "  failed " + Instant.ofEpochMilli(failedMs) + " " + failure);
-            context.out().println(format.line(message, hex) + suffix);
-        }
     }
 }

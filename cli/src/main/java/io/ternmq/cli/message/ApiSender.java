@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /** Sends the messages of {@code tern pub} to a server or a database, with a producer of the Java API. */
 final class ApiSender implements PipelinedSender.Transport {
@@ -44,6 +45,8 @@ final class ApiSender implements PipelinedSender.Transport {
             Integer.toString(Integer.MAX_VALUE));
 
     private final EngineProducer producer;
+    private final Supplier<ProducerBuilder> builders;
+    private final Map<Partition, EngineProducer> pinned = new HashMap<>();
     private final Message empty;
     private final int partitionCount;
     private final boolean takesBatches;
@@ -56,7 +59,8 @@ final class ApiSender implements PipelinedSender.Transport {
                 Awaiting.get(EngineMQ.engineOf(queue).writable(NameEscaping.escape(topic)), Duration.ofDays(1))
                         .size()); // each request times out
         // The command repeats a send itself, after it has looked for the message.
-        ProducerBuilder builder = queue.producer().attempts(1).timeout(timeout);
+        this.builders = () -> queue.producer().attempts(1).timeout(timeout);
+        ProducerBuilder builder = builders.get();
         this.producer = (EngineProducer) (isDatabase ? builder : builder.selector(byKeyOrFromFirst())).open();
         this.empty = Message.to(topic);
         this.takesBatches = !isDatabase && !NameEscaping.isReserved(NameEscaping.escape(topic));
@@ -83,8 +87,20 @@ final class ApiSender implements PipelinedSender.Transport {
     }
 
     @Override
-    public CompletableFuture<RawSendResult> send(String id, Map<String, String> properties, byte[] body) {
-        return producer.sendAlone(outgoing(id, properties, body));
+    public CompletableFuture<RawSendResult> send(PipelinedSender.Outgoing message) {
+        Partition target = message.target();
+        return (target == null ? producer : pinned.computeIfAbsent(target, this::producerFor))
+                .sendAlone(outgoing(message.id(), message.properties(), message.body()));
+    }
+
+    /** Falls back on the key if the topic has lost that partition. */
+    private EngineProducer producerFor(Partition target) {
+        QueueSelector selector = (message, partitions) -> partitions.stream()
+                .filter(each -> each.id() == target.id()
+                        && (target.broker().isEmpty() || each.broker().equals(target.broker())))
+                .findFirst()
+                .orElseGet(() -> QueueSelectors.byKey().select(message, partitions));
+        return (EngineProducer) builders.get().selector(selector).open();
     }
 
     /** A server takes neither delays, priorities nor the messages of system topics in a batch. */

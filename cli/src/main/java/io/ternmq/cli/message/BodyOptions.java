@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 /** The options that give the bodies of the messages to send. */
 public final class BodyOptions {
 
-    static final int SIZE_MAX = 4 << 20;
+    public static final int SIZE_MAX = 4 << 20;
 
     @Option(names = "--body", paramLabel = "TEXT", description = "message body")
     private @Nullable String text;

@@ -1,12 +1,18 @@
 package io.ternmq.cli.message;
 
 import io.netty.buffer.Unpooled;
+import io.ternmq.Partition;
 import io.ternmq.UnavailableException;
 import io.ternmq.admin.MessageKeys;
+import io.ternmq.admin.MessageView;
+import io.ternmq.admin.NameEscaping;
+import io.ternmq.cli.command.MessageFormat;
 import io.ternmq.client.json.JsonObject;
+import io.ternmq.client.json.JsonText;
 import io.ternmq.engine.BinaryProperties;
 import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.FieldEdits;
+import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
 import java.nio.charset.StandardCharsets;
@@ -16,10 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A line of {@code tern sub --json}, {@code tern list --json} or a JSON Lines export, as a message to send again. */
 @SuppressWarnings("ArrayRecordComponent") // messages are never compared
-record ExportedMessage(Map<String, String> properties, byte[] body) {
+public record ExportedMessage(Map<String, String> properties, byte[] body) {
     /** The maximum line length: twice the largest body, in case every byte is escaped, plus room for the properties. */
     static final int LINE_BYTES_MAX = 2 * BodyOptions.SIZE_MAX + (256 << 10);
 
@@ -35,7 +43,7 @@ record ExportedMessage(Map<String, String> properties, byte[] body) {
             PropertyNames.PRIORITY);
 
     /** Returns the line's fields; empty unless they include the topic and the id of an exported message. */
-    static Optional<JsonObject> fields(byte[] line) {
+    public static Optional<JsonObject> fields(byte[] line) {
         try {
             JsonObject fields = JsonObject.read(Unpooled.wrappedBuffer(line));
             return fields.names().containsAll(List.of("topic", "offsetId")) ? Optional.of(fields) : Optional.empty();
@@ -44,14 +52,28 @@ record ExportedMessage(Map<String, String> properties, byte[] body) {
         }
     }
 
+    /** @throws IllegalArgumentException if the line is no exported message */
+    static JsonObject requireFields(byte[] line) {
+        return fields(line)
+                .filter(found -> found.names().contains("body") || found.names().contains("bodyBase64"))
+                .orElseThrow(() -> new IllegalArgumentException(NO_MESSAGE));
+    }
+
+    /** Returns what an unchanged export of the message is read as, apart from the body. */
+    public static ExportedMessage of(MessageView message) {
+        return read(JsonText.line(MessageFormat.fields(message.truncatedTo(0))).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** @throws IllegalArgumentException if the line is not a whole exported message */
+    public static ExportedMessage read(byte[] line) {
+        return read(requireFields(line), Map.of(), new BinaryFields(null, false, List.of()));
+    }
+
     /**
      * @param overrides properties that replace the message's own
      * @throws IllegalArgumentException if the line is not a whole exported message
      */
-    static ExportedMessage read(byte[] line, Map<String, String> overrides, BinaryFields added) {
-        JsonObject fields = fields(line)
-                .filter(found -> found.names().contains("body") || found.names().contains("bodyBase64"))
-                .orElseThrow(() -> new IllegalArgumentException(NO_MESSAGE));
+    static ExportedMessage read(JsonObject fields, Map<String, String> overrides, BinaryFields added) {
         if (fields.text("truncated", "").equals("true")) {
             throw new IllegalArgumentException("truncated: true (expected: a whole body)");
         }
@@ -78,6 +100,35 @@ record ExportedMessage(Map<String, String> properties, byte[] body) {
         });
         return new ExportedMessage(
                 FieldEdits.with(FieldEdits.edited(properties, overrides, null), added), body(fields));
+    }
+
+    /**
+     * Prepares a dead letter as a redrive does: without its failure, and marked so that deduplication lets it pass.
+     *
+     * @param fields of the line that this message was read from
+     */
+    ExportedMessage redrivenIfDead(JsonObject fields) {
+        Set<String> names = Set.copyOf(fields.object("properties").names());
+        if (!names.contains(PropertyNames.DEAD_LETTER_ORIGIN_TOPIC)
+                && !names.contains(PropertyNames.DEAD_LETTER_RETRIES)) {
+            return this;
+        }
+        Map<String, String> kept = new LinkedHashMap<>(properties);
+        kept.keySet().removeAll(Set.of(PropertyNames.FAILURE, PropertyNames.FAILURE_MS));
+        kept.put(PropertyNames.REDRIVEN_FROM, fields.text("offsetId", "?"));
+        return new ExportedMessage(kept, body);
+    }
+
+    /** Returns the partition that a Kafka producer has chosen, if this is its dead letter with the same key and topic. */
+    @Nullable
+    Partition originalPartition(JsonObject fields, String topic) {
+        JsonObject stored = fields.object("properties");
+        long queueId = MessageProperties.number(stored.text(PropertyNames.ORIGIN_QUEUE_ID, ""), -1);
+        boolean returns = queueId >= 0
+                && stored.text(PropertyNames.DEAD_LETTER_ORIGIN_TOPIC, "").equals(NameEscaping.escape(topic))
+                && Stream.of(PropertyNames.KEYS, PropertyNames.BINARY_KEY)
+                        .allMatch(key -> stored.text(key, "").equals(properties.getOrDefault(key, "")));
+        return returns ? new Partition(topic, fields.text("broker", ""), (int) queueId) : null;
     }
 
     private static void putIfSet(Map<String, String> properties, String name, String value) {

@@ -2,8 +2,12 @@ package io.ternmq.cli.message;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.TernMQ;
+import io.ternmq.UnavailableException;
 import io.ternmq.UnsupportedException;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.DecodedRecord;
 import io.ternmq.admin.MessageView;
+import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.cli.argument.MessageTexts;
@@ -17,7 +21,9 @@ import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.OutputLines;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.protocol.filter.JsonField;
 import io.ternmq.protocol.message.KeyLookup;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -32,14 +38,15 @@ import picocli.CommandLine.Parameters;
         name = "list",
         description = {
             "Browses a topic's messages, partition by partition, without consuming them. Can also look "
-                    + "messages up by key or id.",
+                    + "messages up by key or id, and search their bodies.",
             "With --json it prints a line for each message, as 'tern sub --json' does."
         },
         footer = {
             "  tern list orders --max 5",
             "  tern list orders --partition 0 --from-offset 1000",
             "  tern list orders --from-time 2026-01-31T12:00:00Z --json",
-            "  tern list orders --key 42"
+            "  tern list orders --key 42",
+            "  tern list orders --field customer.id=42 --from-time '2h ago' --to-time '1h ago'"
         })
 final class ListCommand extends QueueCommand {
     private static final int WRITE_BYTES = 64 << 10;
@@ -62,6 +69,18 @@ final class ListCommand extends QueueCommand {
             description = "start with messages stored at this time: '1h ago', '2026-01-31 12:00'")
     private @Nullable String fromTime;
 
+    @Option(names = "--to-time", paramLabel = "TIME", description = "only messages stored before this time")
+    private @Nullable String toTime;
+
+    @Option(names = "--text", paramLabel = "TEXT", description = "only messages whose body contains this text")
+    private @Nullable String text;
+
+    @Option(
+            names = "--field",
+            paramLabel = "PATH=VALUE",
+            description = "only messages whose JSON or decoded body has this value, such as customer.id=42")
+    private @Nullable String field;
+
     @Option(names = "--max", paramLabel = "N", description = "maximum number of messages (default: ${DEFAULT-VALUE})")
     private int countMax = 20;
 
@@ -78,7 +97,9 @@ final class ListCommand extends QueueCommand {
     private boolean hex;
 
     private final OutputLines lines = new OutputLines();
+    private @Nullable JsonField condition;
     private int shownCount;
+    private long undecodedCount;
     private boolean hasPaused;
 
     ListCommand(CommandContext context) {
@@ -102,6 +123,14 @@ final class ListCommand extends QueueCommand {
         if (partition != null && queueId != null) {
             throw new UsageException("--partition and --queue together (expected: one of them)");
         }
+        if (id != null && isSearch()) {
+            throw new UsageException("--id together with --text, --field or --to-time (expected: one of them)");
+        }
+        try {
+            condition = field == null ? null : JsonField.parse("--field", field);
+        } catch (AdminException malformed) {
+            throw new UsageException(malformed.detail());
+        }
         try (var format = new DecodingFormat(context, server, hex)) {
             try {
                 return server.administer(
@@ -118,6 +147,10 @@ final class ListCommand extends QueueCommand {
         }
     }
 
+    private boolean isSearch() {
+        return text != null || field != null || toTime != null;
+    }
+
     private int list(TopicListing listing, @Nullable String wanted, DecodingFormat format) {
         List<PartitionView> all = listing.existingPartitions();
         if (id != null) {
@@ -131,14 +164,18 @@ final class ListCommand extends QueueCommand {
         // The key index knows neither partitions nor positions.
         boolean isWholeTopic = partition == null && queueId == null && fromOffset == null && fromTime == null;
         Optional<Stream<MessageView>> indexed =
-                wanted != null && isWholeTopic ? listing.fromIndex(wanted, countMax) : Optional.empty();
+                wanted != null && isWholeTopic && !isSearch() ? listing.fromIndex(wanted, countMax) : Optional.empty();
         indexed.ifPresentOrElse(
                 found -> found.forEach(message -> show(message, format)),
                 () -> browse(listing, chosen(all), wanted, format));
+        if (undecodedCount > 0) {
+            context.err()
+                    .println("tern list: " + undecodedCount + " messages could not be decoded, and were not searched");
+        }
         // Looking for one more match could scan the rest of the topic.
         context.reportCut(
                 "list",
-                shownCount == countMax && (wanted != null || countMax < storedCount(chosen(all))),
+                shownCount == countMax && (wanted != null || isSearch() || countMax < storedCount(chosen(all))),
                 "raise --max");
         return ExitStatus.OK;
     }
@@ -185,18 +222,23 @@ final class ListCommand extends QueueCommand {
 
     private void browse(
             TopicListing listing, List<PartitionView> partitions, @Nullable String wanted, DecodingFormat format) {
-        Instant from = fromTime == null
-                ? null
-                : Instant.ofEpochMilli(TimeArgument.any(
-                        "--from-time", fromTime, context.clock().time()));
+        Instant from = time("--from-time", fromTime);
+        Instant to = time("--to-time", toTime);
+        if (from != null && to != null && to.isBefore(from)) {
+            throw new UsageException("--to-time: '" + toTime + "' (expected: not before --from-time)");
+        }
+        // The engine can look for the value's text in JSON, but Avro and Protobuf store numbers in binary.
+        String part = text != null || condition == null || listing.hasSchemas() ? text : condition.plainText();
+        var search = new TopicListing.Search(from, to, wanted, part);
         long offset = fromOffset == null ? 0 : Ranges.check("--from-offset", fromOffset, 0, Long.MAX_VALUE);
         for (PartitionView each : partitions) {
             int leftCount = countMax - shownCount;
             if (leftCount == 0 || offset >= each.endOffset()) {
                 continue;
             }
-            if (common.json() || wanted != null) {
-                listing.read(each, offset, from, wanted, leftCount)
+            if (common.json() || wanted != null || isSearch()) {
+                listing.read(each, offset, search, condition == null ? leftCount : Page.LIMIT_MAX)
+                        .filter(message -> hasField(message, format))
                         .limit(leftCount)
                         .forEach(message -> show(message, format));
             } else {
@@ -206,6 +248,31 @@ final class ListCommand extends QueueCommand {
                 });
             }
         }
+    }
+
+    private @Nullable Instant time(String option, @Nullable String value) {
+        return value == null
+                ? null
+                : Instant.ofEpochMilli(
+                        TimeArgument.any(option, value, context.clock().time()));
+    }
+
+    private boolean hasField(MessageView message, DecodingFormat format) {
+        if (condition == null) {
+            return true;
+        }
+        DecodedRecord decoded = format.decode(message.body());
+        return switch (decoded.outcome()) {
+            case PLAIN -> condition.matches(message.body());
+            case DECODED -> condition.matches(decoded.text().getBytes(StandardCharsets.UTF_8));
+            case PENDING, UNAVAILABLE ->
+                throw new UnavailableException(
+                        "the search needs schema " + decoded.schemaId() + ", but " + decoded.text());
+            case UNDECODABLE -> {
+                undecodedCount++;
+                yield false;
+            }
+        };
     }
 
     /** Without this notice, a long search would look like one that hangs or has found nothing. */

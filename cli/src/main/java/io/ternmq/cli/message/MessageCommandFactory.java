@@ -16,6 +16,10 @@ public final class MessageCommandFactory {
         return new CommandLine(new SubCommand(context));
     }
 
+    public static CommandLine trace(CommandContext context) {
+        return new CommandLine(new TraceCommand(context));
+    }
+
     public static CommandLine list(CommandContext context) {
         return new CommandLine(new ListCommand(context));
     }

@@ -2,6 +2,7 @@ package io.ternmq.cli.message;
 
 import io.ternmq.BusyException;
 import io.ternmq.OutcomeUnknownException;
+import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
@@ -37,6 +38,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends messages with several requests in flight. While the server is busy or unavailable, a request is retried with the
@@ -90,6 +92,7 @@ final class PipelinedSender {
     private int window = WINDOW_MIN;
     private long givenCount;
     private long sentCount;
+    private long duplicateCount;
     private int inFlightCount;
     private long inFlightBytes;
 
@@ -102,13 +105,22 @@ final class PipelinedSender {
      */
     record Options(Duration timeout, Duration retryDuration, Duration busyDuration, boolean json, boolean isOrdered) {}
 
-    /** @param properties under their wire names, without the id */
+    /**
+     * @param properties under their wire names, without the id
+     * @param hasOwnId whether the user has given the id, so that an earlier command may have sent it
+     * @param target null for the partition that its key selects
+     */
     @SuppressWarnings("ArrayRecordComponent") // messages are never compared
-    record Outgoing(String id, Map<String, String> properties, byte[] body) {}
+    record Outgoing(
+            String id,
+            Map<String, String> properties,
+            byte[] body,
+            boolean hasOwnId,
+            @Nullable Partition target) {}
 
     /** Makes one attempt to send. */
     interface Transport {
-        CompletableFuture<RawSendResult> send(String id, Map<String, String> properties, byte[] body);
+        CompletableFuture<RawSendResult> send(Outgoing message);
 
         /** Returns whether {@link #sendList} takes messages with these properties. */
         default boolean canList(Map<String, String> properties) {
@@ -157,9 +169,7 @@ final class PipelinedSender {
         }
 
         CompletableFuture<RawSendResult> send() {
-            return messages.size() > 1
-                    ? transport.sendList(messages)
-                    : transport.send(last().id(), last().properties(), last().body());
+            return messages.size() > 1 ? transport.sendList(messages) : transport.send(last());
         }
 
         void noteLastAttempt() {
@@ -221,8 +231,13 @@ final class PipelinedSender {
     }
 
     /** @throws TernMQException if a message passed to a previous call was rejected */
-    @SuppressWarnings("ReferenceEquality") // other properties only cost time
     void send(Map<String, String> properties, byte[] body) {
+        send(properties, body, null);
+    }
+
+    /** @param target null for the partition that its key selects */
+    @SuppressWarnings("ReferenceEquality") // other properties only cost time
+    void send(Map<String, String> properties, byte[] body, @Nullable Partition target) {
         if (properties != traits.properties()) {
             Traits next = traits(properties, transport);
             if (!next.canList() || !next.key().equals(traits.key())) {
@@ -230,24 +245,24 @@ final class PipelinedSender {
             }
             traits = next;
         }
-        Outgoing message = withId(properties, body);
+        Outgoing message = withId(properties, body, target);
         int bytes = traits.bytes() + body.length;
         boolean isShown = ++givenCount <= SHOWN_MAX || options.json();
-        if (isShown || !traits.canList()) {
+        if (isShown || target != null || !traits.canList()) {
             start(List.of(message), bytes);
         } else {
             gather(message, bytes);
         }
     }
 
-    private Outgoing withId(Map<String, String> properties, byte[] body) {
+    private Outgoing withId(Map<String, String> properties, byte[] body, @Nullable Partition target) {
         String givenId = properties.isEmpty() ? null : properties.get(PropertyNames.UNIQUE_KEY);
         if (givenId == null) {
-            return new Outgoing(ids.next(), properties, body);
+            return new Outgoing(ids.next(), properties, body, false, target);
         }
         Map<String, String> others = new LinkedHashMap<>(properties);
         others.remove(PropertyNames.UNIQUE_KEY);
-        return new Outgoing(givenId, others, body);
+        return new Outgoing(givenId, others, body, true, target);
     }
 
     private void gather(Outgoing message, int bytes) {
@@ -322,7 +337,11 @@ final class PipelinedSender {
     void finish() {
         flush();
         progress.clear();
-        if (!options.json() && sentCount != 1) {
+        if (options.json() && duplicateCount > 0) {
+            notice(duplicateCount + " of " + givenCount
+                    + " messages were not stored, because their ids are duplicates");
+        }
+        if (!options.json() && givenCount != 1) {
             double seconds = (context.nanoClock().nanoTime() - startNs) / 1e9;
             context.out().printf("sent %,d messages in %.1f s%n", sentCount, seconds);
         }
@@ -349,14 +368,16 @@ final class PipelinedSender {
         }
         boolean isPrompt = count > 1 && context.nanoClock().nanoTime() - oldest.beganNs < PROMPT_NS;
         window = isPrompt ? Math.min(WINDOW_MAX, window + count) : Math.max(WINDOW_MIN, window - count);
-        report(stored.get(), count);
+        report(stored.get(), oldest);
     }
 
     /** Sends the messages again, except those for which a lookup shows that an earlier attempt did store them. */
     private void retry(List<InFlight> messages) {
         messages.forEach(InFlight::noteLastAttempt);
         List<String> doubtful = messages.stream()
-                .filter(message -> message.mayBeStored)
+                // The original of a dead letter has the same id, and proves nothing.
+                .filter(message ->
+                        message.mayBeStored && !message.last().properties().containsKey(PropertyNames.REDRIVEN_FROM))
                 .map(message -> message.last().id())
                 .toList();
         Map<String, RawSendResult> found;
@@ -428,7 +449,7 @@ final class PipelinedSender {
             InFlight next = inFlight.remove();
             int count = next.messages.size();
             try {
-                report(next.attempt.get(deadlineNs - context.nanoClock().nanoTime(), TimeUnit.NANOSECONDS), count);
+                report(next.attempt.get(deadlineNs - context.nanoClock().nanoTime(), TimeUnit.NANOSECONDS), next);
             } catch (ExecutionException failed) {
                 unknownCount += failed.getCause() instanceof OutcomeUnknownException ? count : 0;
             } catch (TimeoutException timedOut) {
@@ -441,11 +462,23 @@ final class PipelinedSender {
         return unknownCount;
     }
 
-    private void report(RawSendResult result, int count) {
+    private void report(RawSendResult result, InFlight request) {
         SendReceipt receipt = result.receipt();
-        sentCount += count;
+        int count = request.messages.size();
+        // Any other id can only repeat an earlier attempt of this command.
+        boolean isDuplicate = result.isDuplicate() && request.last().hasOwnId();
+        sentCount += isDuplicate ? 0 : count;
+        duplicateCount += isDuplicate ? count : 0;
         if (options.json()) {
-            context.out().println(JsonText.line(fields(result)));
+            Map<String, Object> fields = fields(result);
+            if (isDuplicate) {
+                fields.put("duplicate", true);
+            }
+            context.out().println(JsonText.line(fields));
+        } else if (isDuplicate) {
+            context.out()
+                    .println("not stored: " + receipt.id() + " is a duplicate of the message in " + receipt.partition()
+                            + " at offset " + receipt.offset() + numberText(result));
         } else if (sentCount <= SHOWN_MAX && count == 1) {
             context.out()
                     .println("sent " + receipt.id() + " to "

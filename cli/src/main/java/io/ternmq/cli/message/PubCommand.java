@@ -21,6 +21,7 @@ import io.ternmq.cli.rest.RestTopic;
 import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.Ranges;
 import io.ternmq.cli.terminal.UsageException;
+import io.ternmq.client.json.JsonObject;
 import io.ternmq.engine.RawSendResult;
 import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.FieldEdits;
@@ -52,7 +53,7 @@ import picocli.CommandLine.Parameters;
                     + " is dropped and UTF-16 is rejected.",
             "While the server is unavailable, lines of standard input are retried until it is back (--retry-for).",
             "With --json it prints a line for each message: topic, broker, queue, offset, id, "
-                    + "offsetId, partition; and recallHandle for a delayed message. If standard input has the messages of 'tern sub "
+                    + "offsetId, partition; recallHandle for a delayed message; and duplicate if deduplication has kept it from being stored. If standard input has the messages of 'tern sub "
                     + "--json' or of an export, also indented or in an array, --json sends them with their ids, keys, tags and properties.",
             "For a keyed job, --json prints one object: topic, job, result (added, replaced or skipped).",
             "With MQTT nothing is retried, --connect may be mqtt://HOST:PORT, and --json prints one object: topic, sent."
@@ -172,7 +173,7 @@ final class PubCommand extends QueueCommand {
         try (TernMQ queue = server.isHttp() ? null : server.api(context, true, ApiSender.SETTINGS);
                 MessageBodies source = bodies.open(input, common.json())) {
             PipelinedSender.Transport transport = queue == null
-                    ? new RestTopic(server.http(context), topic)::send
+                    ? overHttp(new RestTopic(server.http(context), topic))
                     : new ApiSender(queue, topic, server.isDatabase(), server.timeout());
             var sender = new PipelinedSender(context, transport, this::findStored, options);
             input.onPause(() -> sender.flushWhile(input::isPaused));
@@ -185,6 +186,10 @@ final class PubCommand extends QueueCommand {
             sender.finish();
         }
         return ExitStatus.OK;
+    }
+
+    private static PipelinedSender.Transport overHttp(RestTopic topic) {
+        return message -> topic.send(message.target(), message.id(), message.properties(), message.body());
     }
 
     private int publishJob(JobRequest job, Map<String, String> allProperties) throws IOException {
@@ -274,14 +279,18 @@ final class PubCommand extends QueueCommand {
                 return;
             }
             try {
-                ExportedMessage message = source.isExport()
-                        ? ExportedMessage.read(body, allProperties, fields)
+                JsonObject line = source.isExport() ? ExportedMessage.requireFields(body) : null;
+                ExportedMessage message = line != null
+                        ? ExportedMessage.read(line, allProperties, fields).redrivenIfDead(line)
                         : new ExportedMessage(withFields, body);
                 if (message.body().length > BodyOptions.SIZE_MAX) {
                     throw new IllegalArgumentException(
                             "too long for a message (expected: at most " + BodyOptions.SIZE_MAX + " bytes)");
                 }
-                sender.send(expiring.apply(message.properties()), message.body());
+                sender.send(
+                        expiring.apply(message.properties()),
+                        message.body(),
+                        line == null ? null : message.originalPartition(line, topic));
             } catch (IllegalArgumentException invalid) {
                 throw bodies.areLines()
                         ? new InvalidRequestException(

@@ -15,13 +15,13 @@ import io.ternmq.engine.ReadResponse;
 import io.ternmq.protocol.message.KeyLookup;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.runtime.message.Awaiting;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a topic with a consumer's requests. Unlike {@link TopicBrowser}, it also works on servers without the admin
@@ -86,11 +86,14 @@ final class PulledTopic implements TopicListing {
     }
 
     @Override
-    public Stream<MessageView> read(
-            PartitionView view, long offset, @Nullable Instant from, @Nullable String key, int pageCount) {
+    public Stream<MessageView> read(PartitionView view, long offset, Search search, int pageCount) {
+        Instant from = search.from();
+        Instant to = search.to();
+        String key = search.key();
+        String text = search.text() == null ? null : latin1(search.text().getBytes(StandardCharsets.UTF_8));
         var partition = new Partition(storedTopic, Objects.requireNonNull(view.broker()), view.partition());
         long first = Math.max(view.firstOffset(), from == null ? offset : await(engine.offsetAt(partition, from)));
-        int count = key == null ? Math.min(pageCount, PAGE_COUNT_MAX) : PAGE_COUNT_MAX;
+        int count = search.skipsMessages() ? PAGE_COUNT_MAX : Math.min(pageCount, PAGE_COUNT_MAX);
         record Pulled(long offset, ReadResponse response) {}
         return Stream.iterate(new Pulled(first, await(pull(partition, first, count))), Objects::nonNull, last -> {
                     long next = last.response().nextOffset();
@@ -100,8 +103,15 @@ final class PulledTopic implements TopicListing {
                 })
                 .flatMap(pulled -> pulled.response().messages().stream())
                 .map(views::of)
-                .takeWhile(message -> message.offset() < view.endOffset())
+                .takeWhile(message -> message.offset() < view.endOffset()
+                        && (to == null || message.stored().isBefore(to)))
+                .filter(message -> text == null || latin1(message.body()).contains(text))
                 .filter(message -> key == null || KeyLookup.matches(message.properties(), key));
+    }
+
+    /** Makes a character of each byte, so that a binary body is searched as a server does it. */
+    private static String latin1(byte[] bytes) {
+        return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
     private CompletableFuture<ReadResponse> pull(Partition partition, long offset, int count) {

@@ -3,6 +3,7 @@ package io.ternmq.cli.message;
 import io.netty.buffer.Unpooled;
 import io.ternmq.UnavailableException;
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.Capability;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
@@ -61,7 +62,7 @@ final class TopicBrowser implements TopicListing {
 
     /**
      * @param hasIndex false for a database, whose searches examine only the newest messages
-     * @param onPause runs when the server has paused a search by key without a match; the search then continues
+     * @param onPause runs when the server has paused a search without a match; the search then continues
      */
     TopicBrowser(ServerAdmin admin, String topic, boolean hasIndex, Runnable onPause) {
         this.onPause = onPause;
@@ -83,6 +84,11 @@ final class TopicBrowser implements TopicListing {
             TopicView unused = Lookups.topic(admin, topic);
         }
         return all;
+    }
+
+    @Override
+    public boolean hasSchemas() {
+        return admin.capabilities().contains(Capability.SCHEMAS);
     }
 
     @Override
@@ -108,9 +114,8 @@ final class TopicBrowser implements TopicListing {
     }
 
     @Override
-    public Stream<MessageView> read(
-            PartitionView partition, long offset, @Nullable Instant from, @Nullable String key, int pageCount) {
-        return pages(partition, offset, from, key, pageCount)
+    public Stream<MessageView> read(PartitionView partition, long offset, Search search, int pageCount) {
+        return pages(partition, offset, search, pageCount)
                 .flatMap(page -> page.items().stream())
                 .takeWhile(message -> message.offset() < partition.endOffset());
     }
@@ -121,7 +126,7 @@ final class TopicBrowser implements TopicListing {
             PartitionView partition, long offset, @Nullable Instant from, int countMax, Consumer<MessageLine> sink) {
         long first = from == null
                 ? offset
-                : read(partition, offset, from, null, 1)
+                : read(partition, offset, Search.from(from), 1)
                         .mapToLong(MessageView::offset)
                         .findFirst()
                         .orElse(partition.endOffset());
@@ -188,23 +193,22 @@ final class TopicBrowser implements TopicListing {
                 records.nextOffset() > offset ? records.nextOffset() : partition.endOffset());
     }
 
-    private Stream<Page<MessageView>> pages(
-            PartitionView partition, long offset, @Nullable Instant from, @Nullable String key, int pageCount) {
+    private Stream<Page<MessageView>> pages(PartitionView partition, long offset, Search search, int pageCount) {
         MessageAdmin messages =
                 admin.shard(Lookups.broker(admin, partition.broker())).messages();
         var query = new MessageQuery(
                 topic,
                 partition.partition(),
                 false,
-                from,
-                null,
-                from == null ? Long.valueOf(offset) : null,
-                new MessageQuery.Filter(null, null, null, key),
+                search.from(),
+                search.to(),
+                search.from() == null ? Long.valueOf(offset) : null,
+                new MessageQuery.Filter(null, null, search.text(), search.key()),
                 Integer.MAX_VALUE);
         Function<String, Page<MessageView>> browse = cursor -> {
             Page<MessageView> page =
                     messages.browse(query, new Page.Request(cursor, Math.min(pageCount, Page.LIMIT_MAX)));
-            if (key != null && page.items().isEmpty() && page.next() != null) {
+            if (search.skipsMessages() && page.items().isEmpty() && page.next() != null) {
                 onPause.run();
             }
             return page;
@@ -241,7 +245,7 @@ final class TopicBrowser implements TopicListing {
         for (PartitionView partition : partitions()) {
             long offset = offsets.getOrDefault(key(partition), 0L);
             if (offset != partition.endOffset()) {
-                List<MessageView> found = pages(partition, offset, null, null, FOLLOWED_COUNT_MAX)
+                List<MessageView> found = pages(partition, offset, Search.from(null), FOLLOWED_COUNT_MAX)
                         .map(Page::items)
                         .filter(items -> !items.isEmpty())
                         .findFirst()

@@ -18,18 +18,40 @@ interface TopicListing {
     List<PartitionView> existingPartitions();
 
     /**
-     * Returns the messages up to the end that the partition had when it was listed. Pages are read on demand.
+     * What to read. A null component matches everything.
      *
-     * @param from replaces the offset unless it is null
-     * @param key null for any
+     * @param from replaces the offset
+     * @param to exclusive
+     * @param text a part of the body
      */
-    Stream<MessageView> read(
-            PartitionView partition, long offset, @Nullable Instant from, @Nullable String key, int pageCount);
+    record Search(
+            @Nullable Instant from,
+            @Nullable Instant to,
+            @Nullable String key,
+            @Nullable String text) {
+        static Search from(@Nullable Instant from) {
+            return new Search(from, null, null, null);
+        }
+
+        boolean skipsMessages() {
+            return key != null || text != null;
+        }
+    }
+
+    /** Returns whether bodies may be in a binary format that the server decodes. */
+    default boolean hasSchemas() {
+        return false;
+    }
+
+    /**
+     * Returns the messages up to the end that the partition had when it was listed. Pages are read on demand.
+     */
+    Stream<MessageView> read(PartitionView partition, long offset, Search search, int pageCount);
 
     /** Passes on at most {@code countMax} of the messages that {@link #read} returns for any key. */
     default void readLines(
             PartitionView partition, long offset, @Nullable Instant from, int countMax, Consumer<MessageLine> sink) {
-        read(partition, offset, from, null, countMax)
+        read(partition, offset, Search.from(from), countMax)
                 .limit(countMax)
                 .map(MessageLine::of)
                 .forEach(sink);
@@ -38,7 +60,7 @@ interface TopicListing {
     /** Finds a message by its id or its offset id. The default scans the topic. */
     default Optional<MessageView> byId(String id) {
         return existingPartitions().stream()
-                .map(partition -> read(partition, 0, null, null, Page.LIMIT_MAX)
+                .map(partition -> read(partition, 0, Search.from(null), Page.LIMIT_MAX)
                         .filter(message ->
                                 message.id().equals(id) || message.offsetId().equals(id))
                         .findFirst())

@@ -51,8 +51,17 @@ public final class RestTopic {
         this.topic = NameEscaping.escape(topic);
     }
 
-    /** Blocks until the response arrives, because concurrent HTTP requests could be reordered. */
-    public CompletableFuture<RawSendResult> send(String id, Map<String, String> properties, byte[] body) {
+    /**
+     * Blocks until the response arrives, because concurrent HTTP requests could be reordered.
+     *
+     * @param target null to let the server choose; its broker is empty if there is only one
+     */
+    public CompletableFuture<RawSendResult> send(
+            @Nullable Partition target, String id, Map<String, String> properties, byte[] body) {
+        String query = target == null
+                ? ""
+                : "?partition=" + target.id()
+                        + (target.broker().isEmpty() ? "" : "&broker=" + RestConnection.encode(target.broker()));
         Map<String, Object> message = new LinkedHashMap<>(Map.of(
                 "id",
                 id,
@@ -67,13 +76,14 @@ public final class RestTopic {
             message.put("expireAt", Instant.ofEpochMilli(expiresAtMs).toString());
         }
         try {
-            JsonObject sent = connection.post("/topics/" + RestConnection.encode(topic) + "/messages", message);
+            JsonObject sent = connection.post("/topics/" + RestConnection.encode(topic) + "/messages" + query, message);
             var partition = new Partition(
                     NameEscaping.unescape(topic),
                     text(sent, "broker").orElseGet(() -> admin.shards().get(0)),
                     (int) sent.number("partition", 0));
             var receipt = new SendReceipt(id, partition, sent.number("offset", -1), text(sent, "handle"));
-            return CompletableFuture.completedFuture(new RawSendResult(receipt, "", number(sent)));
+            return CompletableFuture.completedFuture(new RawSendResult(
+                    receipt, "", number(sent), sent.text("duplicate", "").equals("true")));
         } catch (TernMQException | AdminException failure) {
             return CompletableFuture.failedFuture(failure);
         }
@@ -184,7 +194,8 @@ public final class RestTopic {
     /** Acknowledges a message, or gives it back to its group. */
     public void settle(Leased message, boolean isConsumed) {
         JsonObject unused = connection.post(
-                "/leases/" + RestConnection.encode(message.lease()) + (isConsumed ? "/acknowledge" : "/give-back"),
+                "/leases/" + RestConnection.encode(message.lease())
+                        + (isConsumed ? "/acknowledge" : "/give-back?delay=0s"),
                 Map.of());
     }
 }

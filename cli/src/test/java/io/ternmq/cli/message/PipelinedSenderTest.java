@@ -67,7 +67,8 @@ class PipelinedSenderTest {
         final List<CompletableFuture<RawSendResult>> open = new ArrayList<>();
 
         @Override
-        public CompletableFuture<RawSendResult> send(String id, Map<String, String> properties, byte[] body) {
+        public CompletableFuture<RawSendResult> send(Outgoing message) {
+            String id = message.id();
             return CompletableFuture.completedFuture(stored(id));
         }
 
@@ -134,7 +135,8 @@ class PipelinedSenderTest {
         List<Byte> stored = new ArrayList<>();
         var sender = new PipelinedSender(
                 context(),
-                (id, properties, body) -> {
+                message -> {
+                    String id = message.id();
                     attempts.add(id);
                     if (attempts.size() == 2) { // the rejection comes late, as from a server
                         return CompletableFuture.supplyAsync(
@@ -143,7 +145,7 @@ class PipelinedSenderTest {
                                 },
                                 CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS));
                     }
-                    stored.add(body[0]);
+                    stored.add(message.body()[0]);
                     return CompletableFuture.completedFuture(stored(id));
                 },
                 ids -> Map.of(),
@@ -171,7 +173,8 @@ class PipelinedSenderTest {
     private void send(TernMQException firstFailure, boolean isFound) {
         var sender = new PipelinedSender(
                 context(),
-                (id, properties, body) -> {
+                message -> {
+                    String id = message.id();
                     attempts.add(id);
                     return attempts.size() == 1
                             ? CompletableFuture.failedFuture(firstFailure)

@@ -20,6 +20,7 @@ import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.engine.RawSendResult;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.RequestState;
@@ -420,6 +421,14 @@ public final class JdbcEngine implements Engine {
     @Override
     public CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message) {
         return Futures.of(() -> sends.send(partition, message, Map.of()));
+    }
+
+    @Override
+    public CompletableFuture<RawSendResult> sendAlone(Partition partition, OutgoingMessage message) {
+        var isDuplicate = new AtomicBoolean();
+        return Futures.of(() -> sends.send(partition, message, Map.of(), isDuplicate::set))
+                .thenApply(receipt ->
+                        new RawSendResult(receipt, "", receipt.partition().id(), isDuplicate.get()));
     }
 
     @Override

@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -86,6 +87,15 @@ record JdbcSends(
 
     CompletableFuture<SendReceipt> send(
             Partition selected, OutgoingMessage message, Map<String, String> systemProperties) {
+        return send(selected, message, systemProperties, isDuplicate -> {});
+    }
+
+    /** @param onDeduplicated learns before the result whether the deduplication window has the message's id */
+    CompletableFuture<SendReceipt> send(
+            Partition selected,
+            OutgoingMessage message,
+            Map<String, String> systemProperties,
+            Consumer<Boolean> onDeduplicated) {
         if (message.job() != null) {
             return jobs.submit(change(selected, message, message.options()))
                     .thenApply(outcome -> OutgoingMessage.jobReceipt(message.id(), selected.topic(), outcome));
@@ -96,16 +106,15 @@ record JdbcSends(
         NewMessage row = row(message, systemProperties);
         if (delayMs > 0 || message.options().isRetry()) { // its time may have passed since the first attempt
             long dueMs = dueMs(message.message(), delayMs);
-            return sendLater(topic, part, message, row, dueMs, route(selected, message))
+            return sendLater(topic, part, message, row, dueMs, route(selected, message), onDeduplicated)
                     .thenApply(receipt -> {
                         mover.expect(dueMs);
                         return receipt;
                     });
         }
-        if (topic.deduplicationMs() > 0) {
-            return deduplicated
-                    .append(topic, List.of(part.partition()), List.of(row), List.of(message.id()), message.routeSize())
-                    .thenApply(receipts -> receipts.get(0));
+        if (topic.deduplicationMs() > 0 && !message.message().properties().containsKey(PropertyNames.REDRIVEN_FROM)) {
+            return deduplicated.appendOne(
+                    topic, part.partition(), row, message.id(), message.routeSize(), onDeduplicated);
         }
         return appender.append(part.partition(), List.of(row), message.routeSize())
                 .thenApply(stored -> new SendReceipt(message.id(), part.partition(), stored.first(), Optional.empty()));
@@ -127,7 +136,13 @@ record JdbcSends(
     }
 
     private CompletableFuture<SendReceipt> sendLater(
-            JdbcTopic topic, JdbcPartition part, OutgoingMessage message, NewMessage row, long dueMs, RouteMark route) {
+            JdbcTopic topic,
+            JdbcPartition part,
+            OutgoingMessage message,
+            NewMessage row,
+            long dueMs,
+            RouteMark route,
+            Consumer<Boolean> onDeduplicated) {
         String id = message.id();
         SendOptions options = message.options();
         SentId request = topic.requestId(options, options.call(id));
@@ -143,7 +158,9 @@ record JdbcSends(
                         Stream.ofNullable(request),
                         topic.deduplicationMs() == 0 ? Stream.empty() : Stream.of(topic.sentId(row.id())))
                 .toList();
+        onDeduplicated.accept(topic.deduplicationMs() > 0);
         return deduplicated.once(ids, topic.abandonedIds(options), part.partition(), id, row, connection -> {
+            onDeduplicated.accept(false);
             WaitingMessages.JoinedRow stored = waiting.joinDelayed(connection, part.id(), dueMs, row, route);
             return delayedReceipt(part, id, stored.seq(), stored, dueMs);
         });

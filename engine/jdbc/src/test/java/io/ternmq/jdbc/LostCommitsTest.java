@@ -147,7 +147,7 @@ class LostCommitsTest {
             LeasedMessage failed = lease(member, Duration.ofMinutes(10));
             DetachedLeases detached = engine.detachedLeases();
             Object unused = isDetached
-                    ? detached.retry(detached.detach(failed), Duration.ZERO).join()
+                    ? detached.retry(detached.detach(failed), Duration.ZERO, "").join()
                     : member.deadLetter(failed, "").join();
             String progress = prefix + (kind.isPostgres() ? "progress" : "claim");
             await().atMost(Duration.ofMinutes(1))

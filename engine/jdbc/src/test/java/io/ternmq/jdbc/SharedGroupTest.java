@@ -193,7 +193,7 @@ class SharedGroupTest {
                 assertThat(retry.message().id()).isEqualTo(moved.message().id()).isIn(failed);
                 assertThat(retry.message().attempt()).isEqualTo(2);
                 engine.detachedLeases()
-                        .retry(engine.detachedLeases().detach(retry), minute)
+                        .retry(engine.detachedLeases().detach(retry), minute, "")
                         .join();
             }
             assertThat(first.admin().deadLetters(topic).unresolved()).isOne();

@@ -3,13 +3,20 @@ package io.ternmq.contract;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.DeadLetterPlan;
+import io.ternmq.DeadLetterQueue;
+import io.ternmq.DeadLetterSelection;
 import io.ternmq.Lease;
 import io.ternmq.Message;
+import io.ternmq.MessageSelection;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
+import io.ternmq.Retry;
+import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
 import io.ternmq.Transaction;
 import io.ternmq.TransactionChecker.Decision;
@@ -60,6 +67,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -89,6 +97,7 @@ class ServerAdminTest {
     private final String topic = "orders-" + number + "-x";
     private final String group = "billing-" + number + "-x";
     private final Map<String, Receiver> receivers = new HashMap<>();
+    private final List<String> resent = new CopyOnWriteArrayList<>();
     private TernMQ mq;
     private ServerAdmin admin;
 
@@ -418,6 +427,75 @@ class ServerAdminTest {
                         admin.messages().get(topic, lease.message().id()).properties())
                 .containsKey("REDRIVEN_FROM")
                 .doesNotContainKey("CORRELATION_ID"));
+    }
+
+    @OnEachEngine
+    void aPlanResolvesTheSelectedDeadLettersAndNoneThatArrivedAfterIt(Setup setup) {
+        open(setup, 1);
+        String other = topic + "-other";
+        admin.topics().create(other, partitions(1));
+        DeadLetterQueue dead = mq.admin().deadLetters(group);
+        assertThat(dead.plan(DeadLetterSelection.ALL).count()).isZero();
+        Subscription failing = mq.consumer(group)
+                .retry(Retry.every(Duration.ofMillis(1)).attempts(1))
+                .on(topic, this::failUnlessResent)
+                .on(other, this::failUnlessResent)
+                .start();
+        try (failing) {
+            send("spam", "timeout", "spam", "timeout");
+            mq.send(Message.to(other).property("region", "north").body("timeout"));
+            eventually(() -> assertThat(dead.unresolved()).isEqualTo(5));
+            DeadLetterSelection timeouts = DeadLetterSelection.ALL.error("Exception: time*t");
+            DeadLetterPlan plan = dead.plan(timeouts);
+            assertThat(plan.causes())
+                    .extracting(
+                            cause -> cause.error().orElseThrow(),
+                            cause -> cause.topic().orElseThrow(),
+                            DeadLetterPlan.Cause::count)
+                    .containsExactly(
+                            tuple("java.lang.IllegalStateException: timeout", topic, 2L),
+                            tuple("java.lang.IllegalStateException: timeout", other, 1L));
+            assertThat(Stream.of(
+                                    timeouts.topic(other),
+                                    timeouts.where(MessageSelection.ALL.key(topic + "timeout")),
+                                    timeouts.where(MessageSelection.ALL.sql("region = 'north'")),
+                                    timeouts.where(MessageSelection.ALL.to(Instant.EPOCH)),
+                                    timeouts.error(""))
+                            .map(each -> List.of(
+                                    dead.plan(each).count(), dead.select(each).count())))
+                    .containsExactly(
+                            List.of(1L, 1L), List.of(2L, 2L), List.of(1L, 1L), List.of(0L, 0L), List.of(0L, 0L));
+            send("timeout");
+            eventually(() -> assertThat(dead.unresolved()).isEqualTo(6));
+
+            assertThatThrownBy(() -> plan.redriveTo("nowhere", progress -> {}))
+                    .hasMessageContaining("'nowhere' does not exist");
+            admin.topics().delete(other);
+            DeadLetterPlan.Progress done = plan.retry(progress -> {});
+            assertThat(done).extracting("resolved", "failed").containsExactly(2L, 1L);
+            assertThat(done.failures())
+                    .singleElement()
+                    .extracting("reason")
+                    .asString()
+                    .contains(other);
+            assertThat(plan.discard(progress -> {}).resolved()).isOne();
+            dead.discard(dead.select(DeadLetterSelection.ALL.error("spam"))
+                    .findFirst()
+                    .orElseThrow()
+                    .handle());
+
+            assertThat(dead.browse(MessageSelection.ALL).filter(letter -> !letter.resolved()))
+                    .extracting(letter -> letter.message().text())
+                    .containsExactlyInAnyOrder("spam", "timeout");
+            eventually(() -> assertThat(resent).containsExactly("timeout", "timeout"));
+        }
+    }
+
+    private void failUnlessResent(ReceivedMessage message) {
+        if (message.property("REDRIVEN_FROM").isEmpty()) {
+            throw new IllegalStateException(message.text());
+        }
+        resent.add(message.text());
     }
 
     @OnEachEngine

@@ -117,6 +117,9 @@ final class HttpContract {
                         dynamicTest("definitions are previewed and applied once", this::appliedDefinitions),
                         dynamicTest("any group gets one key's messages in order", () -> inOrder("keyed-steps", "{}")),
                         dynamicTest("a lease ends by extension, expiry or a nack", this::leases),
+                        dynamicTest("a failed message waits for its group's delay, or the worker's", this::retryDelays),
+                        dynamicTest("dead letters are counted, listed and resolved by one filter", this::triage),
+                        dynamicTest("a duplicate's receipt says so", this::duplicates),
                         dynamicTest("sends to topics in turn fill all partitions", this::allPartitions),
                         dynamicTest("a consumer is a member of its group", this::consumersAreMembers),
                         dynamicTest("escapes in a path are decoded once, and a plus stays a plus", this::escapedPaths),
@@ -447,6 +450,89 @@ final class HttpContract {
         assertThat(api.send("POST", "definitions/apply", reference).body()).contains("a reference");
     }
 
+    private String lease(String name) throws Exception {
+        return "leases/" + take(name).at("/0/lease").asText();
+    }
+
+    private void retryDelays() throws Exception {
+        topic("failed", 1);
+        api.text("PUT", "groups/failed", "{\"retriesMax\":1}");
+        api.text("POST", "topics/failed/messages?key=waits", "{}");
+        api.text("POST", lease("failed") + "/give-back", ""); // for ten seconds
+        api.text("POST", "topics/failed/messages?key=returns", "{}");
+        JsonNode next = take("failed");
+        assertThat(next.findValuesAsText("key")).containsExactly("returns");
+        api.text("POST", "leases/" + next.at("/0/lease").asText() + "/give-back?delay=0s&reason=first", "");
+
+        api.text("POST", lease("failed") + "/give-back?delay=1h&reason=no%0Astock", "");
+
+        JsonNode dead = deadLetters("failed", 1).get(0);
+        assertThat(dead.at("/message/key").asText()).isEqualTo("returns");
+        assertThat(dead.get("reason").asText()).endsWith(": no stock");
+    }
+
+    private JsonNode deadLetters(String group, int count) {
+        return await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(
+                        () -> api.get("dead-letters/messages?left&group=" + group)
+                                .get("items"),
+                        items -> items.size() == count);
+    }
+
+    private void triage() throws Exception {
+        topic("triaged", 1);
+        topic("mended", 1);
+        String letters = "groups/triaged/dead-letters";
+        for (String reason : List.of("spam", "timeout", "spam", "")) {
+            api.text("POST", "topics/triaged/messages", "{\"body\":\"" + reason + "\"}");
+            api.text("POST", lease("triaged") + "/dead-letter?reason=" + reason, "");
+        }
+        deadLetters("triaged", 4);
+        JsonNode plan = api.get("dead-letters/plan?group=triaged&topic=triaged");
+        assertThat(plan.get("causes").findValuesAsText("error")).containsExactly("spam", "", "timeout");
+        assertThat(api.get("dead-letters/plan?group=triaged&error=")
+                        .get("count")
+                        .asInt())
+                .isOne();
+        assertThat(api.text("GET", "dead-letters/export?group=triaged&error=spam", "")
+                        .lines())
+                .hasSize(2);
+        String bounds = "plan=" + plan.get("plan").asText();
+        api.text("POST", "topics/triaged/messages", "{\"body\":\"late\"}");
+        api.text("POST", lease("triaged") + "/dead-letter?reason=spam", "");
+        deadLetters("triaged", 5);
+
+        assertThat(api.send("POST", letters + "/redrive", "{\"topic\":\"nowhere\"}")
+                        .statusCode())
+                .isEqualTo(404);
+        assertThat(api.send("POST", letters + "/discard?error=spam", "{\"ids\":[\"a\"]}")
+                        .statusCode())
+                .isEqualTo(400);
+        assertThat(api.json("POST", letters + "/discard?error=spam&" + bounds, "")
+                        .get("total")
+                        .asInt())
+                .isEqualTo(2);
+        api.text("POST", letters + "/redrive?error=timeout", "{\"topic\":\"mended\"}");
+
+        assertThat(deadLetters("triaged", 2).findValuesAsText("body")).containsExactlyInAnyOrder("", "late");
+        assertThat(take("mended").findValuesAsText("body")).containsExactly("timeout");
+        assertThat(api.json("DELETE", letters + "?" + bounds, "").toString()).contains("\"count\":4,\"left\":1");
+        assertThat(api.get(letters).findValuesAsText("body")).containsExactly("late");
+    }
+
+    private void duplicates() throws Exception {
+        api.text("PUT", "topics/once", "{\"partitions\":1,\"attributes\":{\"deduplication.window\":\"1h\"}}");
+        for (String query : List.of("id=a", "id=b&delay=1h")) {
+            assertThat(api.json("POST", "topics/once/messages?" + query, "{}").has("duplicate"))
+                    .isFalse();
+            assertThat(api.json("POST", "topics/once/messages?" + query, "{}")
+                            .path("duplicate")
+                            .asBoolean())
+                    .isTrue();
+        }
+    }
+
     private void leases() throws Exception {
         topic("leased", 1);
         assertThat(api.send("POST", "groups/leased/take?topic=absent", "").statusCode())
@@ -462,7 +548,7 @@ final class HttpContract {
         JsonNode second = take("leased").get(0);
         assertThat(second.get("attempt").asInt()).isEqualTo(2);
         assertThat(api.send("POST", extended + "/acknowledge", "").statusCode()).isEqualTo(409);
-        api.text("POST", "leases/" + second.get("lease").asText() + "/give-back", "");
+        api.text("POST", "leases/" + second.get("lease").asText() + "/give-back?delay=0s", "");
 
         JsonNode third = take("leased").get(0);
         assertThat(third.get("attempt").asInt()).isEqualTo(3);

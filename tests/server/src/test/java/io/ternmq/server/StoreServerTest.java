@@ -86,7 +86,7 @@ class StoreServerTest {
                 .isEqualTo(409);
         b.text("POST", good + "/acknowledge", "");
         assertThat(a.send("POST", good + "/give-back", "").statusCode()).isEqualTo(409);
-        b.text("POST", lease(taken, 1) + "/give-back", "");
+        b.text("POST", lease(taken, 1) + "/give-back?delay=0s", "");
 
         JsonNode again = take(a, "count=2");
         assertThat(again.findValuesAsText("body")).containsExactly("bad");

@@ -38,6 +38,7 @@ import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TimerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TransactionAdmin;
+import io.ternmq.admin.common.DeadLetterTriage;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.cli.rest.RestConnection;
 import io.ternmq.jdbc.server.DatabaseKind;
@@ -366,6 +367,36 @@ class TeamOperationsTest {
                         .satisfies(outcome -> assertThat(outcome.problem()).contains("not one that you may"));
             }
         }
+        var plan =
+                DeadLetterTriage.plan(letters, "shop-shared", null, DeadLetterAdmin.Selection.ALL, null, count -> {});
+        assertThat(plan.causes()).extracting("topic").containsExactlyInAnyOrder("shop-orders", "news");
+        var discard = DeadLetterAdmin.Resolution.of(DeadLetterAdmin.Action.DISCARD, null);
+        var hidden = DeadLetterAdmin.Selection.ALL.inTopics(List.of(OTHER + "-orders"));
+        assertThat(letters.resolve(
+                                "shop-shared",
+                                discard,
+                                hidden,
+                                DeadLetterTriage.parseBounds(DeadLetterTriage.bounds(plan.spans())),
+                                10)
+                        .resolved())
+                .isEmpty();
+        for (DeadLetterAdmin.DeadLetter letter : letters("shop-shared")) {
+            if ((OTHER + "-orders").equals(letter.originTopic())) {
+                MessageView message = letter.message();
+                var forged = new DeadLetterAdmin.Letter(
+                        message.offset(), message.offsetId(), "x", "shop-orders", MessageAdmin.Edit.NONE);
+                assertThat(team.shard(shardOf(message))
+                                .deadLetters()
+                                .resolveEach(
+                                        "shop-shared", discard, new DeadLetterAdmin.Letters(List.of(forged), false))
+                                .failures())
+                        .singleElement()
+                        .satisfies(failure -> assertThat(failure.problem()).contains("not one that you may"));
+            }
+        }
+        assertThatThrownBy(() -> plan.start(
+                        letters, DeadLetterAdmin.Resolution.of(DeadLetterAdmin.Action.REDRIVE, "news"), 1_000))
+                .hasMessageContaining("may not send");
         finish(team, letters.startRedrive("shop-shared", all));
         assertThat(left("shop-shared")).containsExactlyInAnyOrder(OTHER + "-orders", "news");
         finish(team, letters.startRetry("shop-shared", all));
@@ -477,6 +508,12 @@ class TeamOperationsTest {
                 new OffsetAdmin.Target(target.topic(), null, OffsetAdmin.Edge.EARLIEST, null, null),
                 new DeadLetterAdmin.Redrive(null, 1_000, null),
                 new DeadLetterAdmin.Batch(List.of(0L)),
+                DeadLetterAdmin.Selection.ALL,
+                DeadLetterAdmin.Resolution.of(DeadLetterAdmin.Action.RETRY, null),
+                new DeadLetterAdmin.Letters(
+                        List.of(new DeadLetterAdmin.Letter(
+                                0, target.deadLetterId(), "x", target.topic(), MessageAdmin.Edit.NONE)),
+                        false),
                 new DeadLetterAdmin.Scope(true, List.of(target.topic())),
                 schedule(target.name(), target.topic(), "forged"),
                 Grant.parse("topic:*=receive"));

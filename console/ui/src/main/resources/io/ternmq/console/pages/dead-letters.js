@@ -1,4 +1,4 @@
-// Dead letters: browse, retry, redrive and purge.
+// Dead letters: count, browse, retry, redrive, discard and purge.
 import { defineComponent, h, reactive, watch } from '../lib/vue.js';
 import { del, get, path, post } from '../core/api.js';
 import { propertyChanges } from '../core/editing.js';
@@ -10,7 +10,7 @@ import { fullTime, number, phrase, t } from '../core/text.js';
 import { button, card, clock, empty, head, link, mono, problemBox, segmented, tag, waiting } from '../parts/basics.js';
 import { ask, say } from '../parts/dialog.js';
 import { exportMessages } from '../parts/export.js';
-import { filterField } from '../parts/filter.js';
+import { filterChoice, filterField } from '../parts/filter.js';
 import { jobCards, useJobs } from '../parts/jobs.js';
 import { messageFields } from '../parts/send.js';
 import { pager, table } from '../parts/table.js';
@@ -26,37 +26,53 @@ const REDRIVE = {
   route: 'redrive', verb: phrase('Redrive'), edit: phrase('Edit and redrive'), action: phrase('Redrive {n} message{n:s}'),
   some: phrase('Redrive {n} message{n:s}?'), all: phrase('Redrive {n} dead letter{n:s} of {group}?'),
 };
+const DISCARD = {
+  route: 'discard', action: phrase('Discard {n} message{n:s}'),
+  some: phrase('Discard {n} message{n:s}?'), all: phrase('Discard {n} dead letter{n:s} of {group}?'),
+};
+const CAUSES_SHOWN_MAX = 8;
+const NO_FILTER = { error: '', topic: '', key: '', text: '', sql: '', from: '', to: '', left: '', cursor: '' };
+const instant = (local) => (local && !Number.isNaN(Date.parse(local)) ? new Date(local).toISOString() : undefined);
+/** The one filter of the list, the counts, the export and the actions on many dead letters. */
+function filters() {
+  const { error, topic, key, text, sql, from, to: end } = route.query;
+  return { error, topic, key, text, sql, from: instant(from), to: instant(end) };
+}
+const isFiltered = () => Object.values(filters()).some(Boolean);
+const planOf = (group, more, signal) => get('dead-letters/plan', { group, ...more }, signal);
 const failure = (dead) => failureOf(dead.reason) || {};
 const reasonOf = (dead) => failure(dead).reason;
 
 export const DeadLetters = defineComponent(() => {
   const groups = useLoaded(() => 0, (signal) => get('dead-letters', {}, signal), { every: 5000 });
-  const filters = () => ({ text: route.query.text, sql: route.query.sql });
   /** Only a reader may list the dead letters of all groups at once. */
   const group = () => route.query.group || (hasRole('reader') ? undefined : groups.data?.items[0]?.group);
-  const list = useLoaded(() => [group(), route.query.text, route.query.sql, route.query.cursor], (signal) => (group() || hasRole('reader')
-    ? get('dead-letters/messages', { group: group(), ...filters(), cursor: route.query.cursor }, signal) : null), { every: 5000 });
+  const list = useLoaded(() => [group(), filters(), route.query.left, route.query.cursor], (signal) => (group() || hasRole('reader')
+    ? get('dead-letters/messages', { group: group(), ...filters(), left: route.query.left, cursor: route.query.cursor }, signal) : null), { every: 5000 });
   const jobs = useJobs();
+  const current = () => groups.data?.items.find((one, at, all) => all.length === 1 || one.group === group());
+  const isRunning = () => Boolean(jobs.data?.items.some((job) => job.state === 'running'));
+  // Counting reads every unresolved dead letter, so it is repeated after a job, and not by a timer.
+  const counts = useLoaded(() => [current()?.group, filters(), isRunning()], (signal) => (current() ? planOf(current().group, filters(), signal) : null));
   const chosen = reactive(new Map());
-  watch(() => route.query.group, () => chosen.clear());
+  watch(() => JSON.stringify([route.query.group, filters()]), () => chosen.clear());
 
   function done() {
     chosen.clear();
     groups.reload({ isQuiet: true });
     list.reload({ isQuiet: true });
     jobs.reload({ isQuiet: true });
+    counts.reload({ isQuiet: true });
   }
 
   function selection() {
     if (chosen.size === 0) return null;
-    const { reason } = [...chosen.values()][0];
-    const alike = list.data.items.filter((dead) => reason && reasonOf(dead) === reasonOf({ reason }));
     return h('div', { class: 'selection' }, [
       h('b', t('{n} selected', { n: chosen.size })),
       button(t('Retry'), () => resend(RETRY, [...chosen.values()], done), { kind: 'primary', isSmall: true }),
       button(t('Redrive'), () => resend(REDRIVE, [...chosen.values()], done), { isSmall: true }),
+      button(t('Discard'), () => resend(DISCARD, [...chosen.values()], done), { isSmall: true }),
       button(t('Clear selection'), () => chosen.clear(), { isSmall: true }),
-      alike.length > chosen.size && button(t('Select all {n} with the same error', { n: alike.length }), () => alike.forEach((dead) => chosen.set(dead.message.offsetId, dead)), { isSmall: true }),
     ]);
   }
 
@@ -66,25 +82,35 @@ export const DeadLetters = defineComponent(() => {
     if (summaries.length === 0) {
       return [head(t('Dead letters')), card(null, null, empty(t('No dead letters'), t('Messages that fail all their retries appear here.'))), jobCards(jobs)];
     }
-    const summary = summaries.length === 1 ? summaries[0] : summaries.find((one) => one.group === group());
+    const summary = current();
+    const mayAct = summary && mayRepair(summary.group);
+    const left = isFiltered() ? counts.data?.count ?? 0 : summary?.left;
     const { at } = route.query;
     const dead = at && list.data && list.data.items.find((one) => one.message.offsetId === at);
     return [
       head(t('Dead letters'), chooser(summaries, group()), [
-        button(t('Export'), () => exportMessages('dead-letters/export', { group: group(), ...filters() })),
-        summary && mayRepair(summary.group) && button(t('Purge'), () => purge(summary, done), { kind: 'danger' }),
-        summary && mayRepair(summary.group) && button(t('Redrive all'), () => resendAll(REDRIVE, summary, list.data?.items || [], done), { isDisabled: summary.left === 0 }),
-        summary && mayRepair(summary.group) && button(t('Retry all ({n})', { n: summary.left }), () => resendAll(RETRY, summary, [], done), { kind: 'primary', isDisabled: summary.left === 0 }),
+        button(t('Export'), () => exportMessages('dead-letters/export', { group: group(), ...filters(), left: route.query.left })),
+        mayAct && !isFiltered() && button(t('Purge'), () => purge(summary, done), { kind: 'danger' }),
+        mayAct && button(t('Discard all'), () => resendAll(DISCARD, summary.group, done), { isDisabled: left === 0 }),
+        mayAct && button(t('Redrive all'), () => resendAll(REDRIVE, summary.group, done), { isDisabled: left === 0 }),
+        mayAct && button(t('Retry all ({n})', { n: left }), () => resendAll(RETRY, summary.group, done), { kind: 'primary', isDisabled: left === 0 }),
       ]),
       mayRepair(group()) && h('p', { class: 'muted lead' }, t('Retry delivers a message again to its own group only. Redrive publishes it to its topic, for every group.')),
       h('div', { class: 'filters' }, [
+        filterField(t('Error contains'), 'error', { isWide: true }),
+        filterField(t('Original topic'), 'topic'),
+        filterField(t('Key'), 'key'),
         filterField(t('Body contains'), 'text', { isWide: true }),
-        filterField(t('SQL filter'), 'sql', { isWide: true, placeholder: "FAILURE CONTAINS 'refused'" }),
+        filterField(t('SQL filter'), 'sql', { isWide: true, placeholder: "region = 'north'" }),
+        filterField(t('Start time'), 'from', { type: 'datetime-local' }),
+        filterField(t('End time'), 'to', { type: 'datetime-local' }),
+        filterChoice(t('Status'), 'left', [['', t('All')], ['true', t('Unresolved')]]),
       ]),
+      summary && causes(counts),
       h('div', { class: ['split wide-list', { choosing: dead }] }, [
         h('div', { class: 'list' }, card(null, null, selection(), ...table(t('Dead letters'), columns(chosen, summaries.length > 1 && !group()), list, {
           key: (one) => one.message.offsetId, chosen: (one) => one.message.offsetId === at, foot: pager(list),
-          none: empty(route.query.cursor ? t('No further matches') : t('No matching dead letters'), null, button(t('Show all'), () => change({ text: '', sql: '', cursor: '' }))),
+          none: empty(route.query.cursor ? t('No further matches') : t('No matching dead letters'), null, button(t('Show all'), () => change(NO_FILTER))),
         }))),
         h('div', { class: 'side' }, [
           dead ? h('section', { class: 'card detail', key: at, 'aria-label': t('Message') }, [
@@ -97,6 +123,19 @@ export const DeadLetters = defineComponent(() => {
     ];
   };
 });
+
+/** The unresolved dead letters by error and topic. A click filters by one of them. */
+function causes(counts) {
+  const all = counts.data?.causes || [];
+  const select = ({ error, topic }) => change({ ...(error ? { error } : { sql: 'FAILURE IS NULL' }), topic: topic || '', cursor: '', at: '' });
+  return problemBox(counts.problem, counts.reload) || (all.length > 0 && card(t('Unresolved, by error'), null, h('ul', { class: 'outcomes pad' }, [
+    ...all.slice(0, CAUSES_SHOWN_MAX).map((cause) => h('li', { class: 'wrap' }, [
+      h('b', number(cause.count)), ' · ', cause.topic || '–', ' · ', cause.error ?? t('other errors'), cause.error === '' && t('not reported'), ' ',
+      typeof cause.error === 'string' && button(t('Show only these'), () => select(cause), { isSmall: true }),
+    ])),
+    all.length > CAUSES_SHOWN_MAX && h('li', { class: 'muted' }, t('The list is cut off. There may be more.')),
+  ])));
+}
 
 function chooser(summaries, name = '') {
   const choose = (value) => change({ group: value, at: '', cursor: '' });
@@ -130,6 +169,7 @@ function deadView(dead, done) {
       button(t('Edit and retry'), () => edit(RETRY, dead, done), { isSmall: true }),
       button(t('Redrive'), () => resend(REDRIVE, [dead], done), { isSmall: true }),
       button(t('Edit and redrive'), () => edit(REDRIVE, dead, done), { isSmall: true }),
+      !dead.redriven && button(t('Discard'), () => resend(DISCARD, [dead], done), { isSmall: true }),
     ],
     more: [
       [t('Error message'), reasonOf(dead) || h('span', { class: 'muted' }, t('not reported'))],
@@ -150,6 +190,7 @@ const rate = () => ({
 /** Says which groups will receive the dead letters, and names the others that a redrive reaches. */
 async function reach(way, letters) {
   const group = [...new Set(letters.map((dead) => dead.group))].join(', ');
+  if (way === DISCARD) return t('The messages are marked as resolved, and nobody receives them.');
   if (way === RETRY) return t('Only {group} will receive the messages.', { group });
   const routes = new Map(letters.filter((dead) => dead.originTopic).map((dead) => [dead.group + ' ' + dead.originTopic, dead]));
   const others = new Set();
@@ -170,7 +211,7 @@ async function resend(way, all, done) {
   ask({
     title: t(way.some, { n: all.length }),
     text: await reach(way, all),
-    fields: all.length > 1 ? [rate()] : [],
+    fields: all.length > 1 && way !== DISCARD ? [rate()] : [],
     action: t(way.action, { n: all.length }),
     async submit({ perSecond }) {
       for (const group of new Set(all.map((dead) => dead.group))) {
@@ -210,32 +251,37 @@ async function edit(way, dead, done) {
   });
 }
 
-/** @param listed dead letters on the page, whose topics the group may no longer consume */
-async function resendAll(way, { group, left }, listed, done) {
-  const { topics } = way === RETRY ? { topics: [] } : await get(path`groups/${group}`).catch(() => ({ topics: [] }));
-  const letters = [{ group }, ...topics.map(({ topic }) => ({ group, originTopic: topic })), ...listed.filter((dead) => dead.group === group && !dead.redriven)];
+/** Asks with the server's plan, which also keeps the action from dead letters that arrive later. */
+async function resendAll(way, group, done) {
+  const filter = filters();
+  const planned = await planOf(group, { ...filter, action: way.route }).catch((problem) => say(problem.message));
+  if (!planned) return;
+  const letters = [{ group }, ...planned.causes.map(({ topic }) => ({ group, originTopic: topic }))];
   ask({
-    title: t(way.all, { n: left, group }),
-    text: [await reach(way, letters), ' ', t('Resolved dead letters are skipped.')],
-    fields: [rate()],
-    action: t(way.action, { n: left }),
+    title: t(way.all, { n: planned.count, group }),
+    text: [await reach(way, letters), ' ', isFiltered() ? t('Only unresolved dead letters that match the filter are included.') : t('Resolved dead letters are skipped.')],
+    fields: way === DISCARD ? [] : [rate()],
+    isDanger: way === DISCARD,
+    action: t(way.action, { n: planned.count }),
     async submit({ perSecond }) {
-      await post(path`groups/${group}/dead-letters/${way.route}`, { perSecond: Number(perSecond) });
+      await post(path`groups/${group}/dead-letters/${way.route}`, { perSecond: perSecond ? Number(perSecond) : undefined }, { ...filter, plan: planned.plan });
       done();
     },
   });
 }
 
-function purge(summary, done) {
+async function purge({ group, left }, done) {
+  const planned = await planOf(group, { action: 'purge' }).catch((problem) => say(problem.message));
+  if (!planned) return;
   ask({
-    title: t('Purge the dead letters of {group}?', { group: summary.group }),
-    text: t('This deletes {n} message{n:s}, of which {left} {left:was|were} never resolved. It cannot be undone, so consider exporting first.', { n: summary.count, left: summary.left }),
-    typed: summary.group,
+    title: t('Purge the dead letters of {group}?', { group }),
+    text: t('This deletes {n} message{n:s}, of which {left} {left:was|were} never resolved. It cannot be undone, so consider exporting first.', { n: planned.count, left }),
+    typed: group,
     isDanger: true,
-    action: t('Delete {n} message{n:s}', { n: summary.count }),
+    action: t('Delete {n} message{n:s}', { n: planned.count }),
     async submit() {
-      await del(path`groups/${summary.group}/dead-letters`);
-      say(t('Deleted {n} message{n:s}', { n: summary.count }));
+      const { count } = await del(path`groups/${group}/dead-letters`, { plan: planned.plan });
+      say(t('Deleted {n} message{n:s}', { n: count }));
       change({ group: '', at: '', cursor: '' });
       done();
     },

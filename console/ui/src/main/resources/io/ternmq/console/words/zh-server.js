@@ -60,6 +60,7 @@ export default {
 
   // jobs
   'redrive dead letters of {group}': '重投 {group} 的死信',
+  'discard dead letters of {group}': '丢弃 {group} 的死信',
   'retry dead letters of {group}': '重试 {group} 的死信',
 
   // audit actions
@@ -80,6 +81,7 @@ export default {
   'definitions import': '导入定义',
   'dlq edit': '编辑并重投死信',
   'dlq purge': '清空死信',
+  'dlq discard': '丢弃死信',
   'dlq redrive': '重投死信',
   'dlq resend': '重新发送死信',
   'dlq retry': '重试死信',

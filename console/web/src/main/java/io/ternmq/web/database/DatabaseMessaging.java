@@ -250,12 +250,19 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
                     .thenApply(
                             next -> new Settled(LeaseStatus.DONE, texts.format(next), nowMs + extension.invisibleMs()));
         } else {
-            settled = (settlement instanceof Settlement.Retried retry
-                            ? leases.retry(lease, Duration.ofMillis(retry.delayMs()))
-                            : leases.ack(lease))
-                    .thenApply(ended -> new Settled(LeaseStatus.DONE, "", 0));
+            settled = end(lease, settlement).thenApply(ended -> new Settled(LeaseStatus.DONE, "", 0));
         }
         EngineFailures.respond(settled.exceptionally(DatabaseMessaging::tooLate), caller, callback);
+    }
+
+    private CompletableFuture<DetachedLeases.Id> end(DetachedLeases.Id lease, Settlement settlement) {
+        if (settlement instanceof Settlement.Retried retry) {
+            boolean hasDelay = retry.delayMs() != Settlement.Retried.GROUP_DELAY;
+            return leases.retry(lease, hasDelay ? Duration.ofMillis(retry.delayMs()) : null, retry.failure());
+        }
+        return settlement instanceof Settlement.DeadLettered dead
+                ? leases.deadLetter(lease, dead.failure())
+                : leases.ack(lease);
     }
 
     private static Settled tooLate(Throwable failure) {

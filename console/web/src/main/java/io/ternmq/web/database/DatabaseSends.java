@@ -9,6 +9,7 @@ import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.engine.BinaryProperties;
 import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.engine.RawSendResult;
 import io.ternmq.engine.StaleRouteException;
 import io.ternmq.jdbc.JdbcEngine;
 import io.ternmq.jdbc.message.MessageRows;
@@ -86,9 +87,9 @@ final class DatabaseSends {
         Partition partition = choose(send, messages.get(0).message(), partitions);
         List<OutgoingMessage> routed =
                 OutgoingMessage.routedAmong(messages, send.queueId() == Send.ANY_QUEUE ? partitions.size() : 0);
-        CompletableFuture<List<SendReceipt>> stored = routed.size() == 1
-                ? engine.send(partition, routed.get(0)).thenApply(List::of)
-                : engine.send(partition, routed);
+        CompletableFuture<RawSendResult> alone = routed.size() == 1 ? engine.sendAlone(partition, routed.get(0)) : null;
+        CompletableFuture<List<SendReceipt>> stored =
+                alone != null ? alone.thenApply(sent -> List.of(sent.receipt())) : engine.send(partition, routed);
         if (send.options().job() != null) {
             return stored.thenApply(receipts -> Sent.of(
                     JobOutcome.valueOf(receipts.get(0).jobResult().orElseThrow().name())));
@@ -100,7 +101,9 @@ final class DatabaseSends {
                                 receipt.id(),
                                 receipt.partition().id(),
                                 receipt.offset(),
-                                receipt.recallHandle().orElse(null)))
+                                receipt.recallHandle().orElse(null),
+                                null,
+                                alone != null && alone.join().isDuplicate()))
                         .toList()));
     }
 

@@ -53,7 +53,8 @@ final class GrantChecks {
                         .filter(summary -> principal.mayViewTopic(Names.deadLetterTopic(summary.group())))
                         .toList();
             case "messages.browse" -> readable(principal, call, target, (MessageView message) -> message);
-            case "deadLetters.list", "deadLetters.search" -> readable(principal, call, target, DeadLetter::message);
+            case "deadLetters.list", "deadLetters.search", "deadLetters.select" ->
+                readable(principal, call, target, DeadLetter::message);
             case "deadLetters.read" -> {
                 var page = (Page<?>) Objects.requireNonNull(call.applyTo(target));
                 yield new Page<>(
@@ -120,7 +121,11 @@ final class GrantChecks {
             }
             case "messages.browse", "messages.read", "messages.get", "messages.byKey" ->
                 principal.requireBrowse(name(call));
-            case "deadLetters.list", "deadLetters.search", "deadLetters.get", "deadLetters.read" -> {
+            case "deadLetters.list",
+                    "deadLetters.search",
+                    "deadLetters.select",
+                    "deadLetters.get",
+                    "deadLetters.read" -> {
                 if (first == null) {
                     principal.requireRead();
                 } else {

@@ -71,9 +71,6 @@ public final class AdminExecutor implements AutoCloseable {
                 broker::timeMs,
                 () -> shard.label() == null ? lastJobId.incrementAndGet() : Jobs.clusterWideId(broker.timeMs()),
                 shard::label,
-                failure -> failure instanceof RejectedException rejected
-                        ? rejected.detail()
-                        : failure instanceof AdminException rejection ? rejection.detail() : null,
                 LOG::error,
                 () -> broker.memory().limits().hit(LimitKind.ADMIN_JOBS, ""));
         this.shared = new AdminService.Shared(

@@ -1,16 +1,17 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.common.DeadLetterRules;
 import io.ternmq.admin.common.Jobs;
-import io.ternmq.admin.problem.LimitKind;
-import io.ternmq.broker.legacy.RedrivenLettersText;
+import io.ternmq.admin.common.ScanCursor;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.TagFilter;
-import io.ternmq.log.index.IndexEntries;
+import io.ternmq.protocol.message.MalformedMessageException;
+import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
@@ -18,16 +19,13 @@ import io.ternmq.protocol.message.ResentProperties;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
-import io.ternmq.protocol.state.StateKey;
-import io.ternmq.protocol.state.StateKind;
-import io.ternmq.protocol.state.StateType;
+import io.ternmq.protocol.send.SendTarget;
+import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.catalog.TopicTemplate;
-import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.DeletedTopics;
-import io.ternmq.shard.command.FormerPosition;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.retention.Purge;
 import java.util.ArrayList;
@@ -37,20 +35,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.Lock;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists, retries, redrives and purges dead letters. A row in the log holds the redrive marks, which record the dead
- * letters that have been retried or redriven. It is written atomically with each resent message. Admin threads only.
+ * Lists, resolves and purges dead letters. Their {@linkplain DeadLetterMarks marks} are written atomically with each
+ * resent message. Admin threads only.
  */
 public final class DeadLetters extends DeadLetterRules<Topic> {
-    /** By dead-letter topic, broker and queue id. */
-    static final StateType<RedrivenLetters> MARKS =
-            StateType.of(StateKind.REDRIVE_MARKS, RedrivenLetters.class, new RedrivenLettersText());
-
     private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
 
     private final ShardAccess shard;
@@ -95,22 +90,36 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
     @Override
     protected Summary summary(Topic topic) {
         String group = topic.name().substring(Names.DEAD_LETTER_PREFIX.length());
-        int queueNo = topic.queueNo(0);
-        long begin = shard.shard().queues().minOffset(queueNo);
-        long end = shard.shard().queues().maxOffset(queueNo);
-        RedriveMarks marks = marks(topic);
-        marks.advanceFloor(begin);
-        return new Summary(group, end - begin, Math.max(0, end - marks.floor() - marks.aheadCount()));
+        ScanCursor.Window offsets = offsets(topic);
+        return new Summary(group, offsets.end() - offsets.begin(), marks(topic).unresolvedBefore(offsets.end()));
     }
 
     @Override
-    protected Page<DeadLetter> scan(List<Topic> topics, MessageQuery query, Page.Request page) {
+    protected ScanCursor.Window offsets(Topic topic) {
+        int queueNo = topic.queueNo(0);
+        return new ScanCursor.Window(
+                shard.queues().minOffset(queueNo), shard.queues().maxOffset(queueNo));
+    }
+
+    @Override
+    protected Page<DeadLetter> scan(
+            List<Topic> topics,
+            MessageQuery query,
+            BiPredicate<@Nullable String, @Nullable String> isWanted,
+            Page.Request page) {
         topics.forEach(topic -> shard.principal().requireBrowse(topic.name()));
-        Map<String, RedriveMarks> marks = new HashMap<>();
+        Map<String, DeadLetterMarks> marks = new HashMap<>();
         topics.forEach(topic -> marks.put(topic.name(), marks(topic)));
-        return messages.scan(topics, query, page.after(), page.limit())
+        Predicate<MessageRecord> condition = record ->
+                isWanted.test(record.property(PropertyNames.FAILURE), ResentProperties.originTopic(record::property));
+        return messages.scan(topics, query, condition, page.after(), page.limit())
                 .page(page.limit())
                 .map(message -> view(message, Objects.requireNonNull(marks.get(message.topic()))));
+    }
+
+    @Override
+    protected @Nullable String failure(DeadLetter letter) {
+        return letter.message().properties().get(PropertyNames.FAILURE);
     }
 
     private boolean hasMessages(Topic topic) {
@@ -135,11 +144,42 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
     }
 
     @Override
+    protected boolean hasGroup(String group) {
+        return shard.findGroup(group) != null;
+    }
+
+    @Override
+    protected void requireWritable(String name) {
+        Topic topic = shard.catalog().topic(name);
+        if (topic == null) {
+            throw unknownTopic(name);
+        }
+        if (Names.isWrittenByBroker(name)
+                || !Permission.isWritable(topic.config().permission())) {
+            throw new RejectedException(ErrorCode.NOT_PERMITTED, "the topic '" + name + "' is not writable");
+        }
+    }
+
+    @Override
+    protected @Nullable AdminException rejection(RuntimeException failure) {
+        if (failure instanceof RejectedException rejected) {
+            return rejected.toAdminException();
+        }
+        return failure instanceof MalformedMessageException
+                ? AdminException.invalid(String.valueOf(failure.getMessage()))
+                : null;
+    }
+
+    @Override
     protected void resend(Resend resend, List<Long> offsets, Consumer<ResendResult> results) {
         redriveLock.lock();
         try {
             Topic dead = topic(resend.group());
-            RedriveMarks marks = marks(dead);
+            DeadLetterMarks marks = marks(dead);
+            if (resend.resolution().action() == Action.DISCARD) {
+                discard(resend, dead, offsets, marks).forEach(results);
+                return;
+            }
             var sends = new SendSequence();
             for (long offset : offsets) {
                 ResendResult result;
@@ -163,20 +203,49 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
         }
     }
 
-    /** Adds a dead letter's copy to the sends and its mark to the marks, unless it is skipped. */
-    private ResendResult start(Resend resend, Topic dead, long offset, RedriveMarks marks, SendSequence sends) {
-        MessageRecord record = read(dead.queueNo(0), offset);
+    /** Marks dead letters in one commit, up to the first that is rejected. */
+    private List<ResendResult> discard(Resend resend, Topic dead, List<Long> offsets, DeadLetterMarks marks) {
+        List<ResendResult> results = new ArrayList<>();
+        try {
+            for (long offset : offsets) {
+                MessageRecord record = read(resend, dead, offset);
+                ResendResult result = decide(resend, record, marks);
+                if (record != null && result == ResendResult.SENT) {
+                    resend.requirePermitted(ResentProperties.originTopic(record::property));
+                    marks.add(offset, record.position());
+                }
+                results.add(result);
+            }
+        } catch (AdminException | RejectedException rejection) {
+            if (results.isEmpty()) { // otherwise it fails again as the first of the next call
+                throw rejection;
+            }
+        }
+        shard.change(marks.takeChanges()::store);
+        return results;
+    }
+
+    private static ResendResult decide(Resend resend, @Nullable MessageRecord record, DeadLetterMarks marks) {
         if (record == null) {
             return ResendResult.MISSING;
         }
-        long position = firstPosition(dead.queueNo(0), offset, record.position());
-        if (resend.skipsMarked() && marks.isRedriven(offset, position)) {
-            return ResendResult.MARKED;
+        return resend.skipsMarked() && marks.isResolved(record.queueOffset(), record::position)
+                ? ResendResult.MARKED
+                : ResendResult.SENT;
+    }
+
+    /** Adds a dead letter's copy to the sends and its mark to the marks, unless it is skipped. */
+    private ResendResult start(Resend resend, Topic dead, long offset, DeadLetterMarks marks, SendSequence sends) {
+        MessageRecord record = read(resend, dead, offset);
+        ResendResult result = decide(resend, record, marks);
+        if (record == null || result != ResendResult.SENT) {
+            return result;
         }
+        boolean isOriginDeleted = DeletedTopics.of(shard.broker().catalog()).containsOriginOf(record);
         String topic = resend.topic(
                 ResentProperties.originTopic(record::property),
                 name -> shard.catalog().topic(name) != null,
-                DeletedTopics.of(shard.broker().catalog()).containsOriginOf(record));
+                isOriginDeleted);
         Map<String, String> added = new HashMap<>();
         added.put(PropertyNames.REDRIVEN_FROM, MessageViews.offsetId(record, shard));
         if (resend.isRetry()) {
@@ -192,12 +261,28 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
                     Objects.requireNonNullElse(record.property(PropertyNames.ORIGIN_MESSAGE_ID), ""));
         }
         ResendRequest original = ResendRequest.of(record, resend.isRetry() ? retryTopic(resend.group()) : topic);
-        ResendRequest copy = original.edited(resend.edit().body(), resend.edit().properties());
+        ResendRequest copy =
+                original.edited(resend.edit(offset).body(), resend.edit(offset).properties());
+        int queueId = originQueue(record, copy, topic, isOriginDeleted);
+        if (resend.isRetry() && queueId >= 0) {
+            added.put(PropertyNames.ORIGIN_QUEUE_ID, Integer.toString(queueId)); // for its next failure
+        }
         // An unchanged retry is part of consuming, which a quota must not stop.
         InternalProducer producer =
                 resend.isRetry() && copy.hasContentOf(original) ? shard.producer() : shard.payingProducer();
-        sends.start(producer, copy.with(null, added).with(mark(dead, marks, offset, position)));
+        ResendRequest routed = (resend.isRetry() ? copy : copy.toQueue(queueId)).with(null, added);
+        marks.add(offset, record.position());
+        sends.start(producer, routed.with(marks.takeChanges()));
         return ResendResult.SENT;
+    }
+
+    /** Returns the queue that a Kafka producer has chosen for the message, if its copy belongs there. */
+    private int originQueue(MessageRecord letter, ResendRequest copy, String topic, boolean isOriginDeleted) {
+        if (isOriginDeleted || !topic.equals(ResentProperties.originTopic(letter::property))) {
+            return SendTarget.ANY_QUEUE;
+        }
+        long queueId = MessageProperties.number(letter.property(PropertyNames.ORIGIN_QUEUE_ID), SendTarget.ANY_QUEUE);
+        return copy.queueLike(letter, queueId, shard.catalog().topic(topic));
     }
 
     /** Returns the group's retry topic, which every kind of consumer reads, and creates it if it is missing. */
@@ -212,66 +297,13 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
         return config.name();
     }
 
-    private AppendRule mark(Topic dead, RedriveMarks marks, long offset, long position) {
-        raiseFloor(dead, marks);
-        if (offset > marks.floor() && !marks.hasCapacity()) {
-            shard.broker().memory().limits().hit(LimitKind.REDRIVEN_DEAD_LETTERS, dead.name());
-            throw new RejectedException(
-                    ErrorCode.BUSY,
-                    "individually redriven dead letters: " + marks.aheadCount() + " after offset " + marks.floor()
-                            + ", which is the limit; retry or redrive the one at that offset, or all");
-        }
-        marks.markRedriven(offset, position);
-        raiseFloor(dead, marks);
-        return StateCommands.withState(key(dead), marks.stored());
-    }
-
-    /**
-     * Advances the floor past dead letters that are deleted or redriven, and drops their individual marks. The floor is
-     * the offset below which all dead letters count as redriven.
-     */
-    private void raiseFloor(Topic topic, RedriveMarks marks) {
-        int queueNo = topic.queueNo(0);
-        marks.advanceFloor(shard.shard().queues().minOffset(queueNo));
-        IndexEntries entries = new IndexEntries(1);
-        for (long at = marks.floor(); at < shard.shard().queues().maxOffset(queueNo); at++) {
-            if (!exists(queueNo, at, entries)) {
-                marks.advanceFloor(at + 1);
-                continue;
-            }
-            long position = firstPosition(queueNo, at, entries.position(0));
-            if (!marks.isRedriven(at, position)) {
-                return;
-            }
-            marks.markRedriven(at, position);
-        }
-    }
-
-    /**
-     * Returns the log position at which the dead letter was first stored. Redrive marks use this position, because
-     * per-topic retention may relocate the message.
-     */
-    private long firstPosition(int queueNo, long offset, long position) {
-        MessageRecord moved = offset < shard.shard().queues().movedEnd(queueNo) ? read(queueNo, offset) : null;
-        return moved == null ? position : FormerPosition.first(moved);
-    }
-
-    /**
-     * Copies the index entry of the offset into {@code entry}, and returns whether a message exists at that offset.
-     */
-    private boolean exists(int queueNo, long offset, IndexEntries entry) {
-        return shard.shard().queues().copy(queueNo, offset, 1, entry) == 1
-                && entry.firstOffset() == offset
-                && !entry.isHole(0);
-    }
-
-    /** Returns null if there is no message at the offset. */
-    private @Nullable MessageRecord read(int queueNo, long offset) {
+    /** Returns null if the dead letter no longer exists. */
+    private @Nullable MessageRecord read(Resend resend, Topic dead, long offset) {
         List<MessageRecord> found = new ArrayList<>(1);
         ReadResult unused = shard.shard()
                 .reader()
                 .read(
-                        queueNo,
+                        dead.queueNo(0),
                         offset,
                         ONE,
                         TagFilter.ALL,
@@ -284,27 +316,9 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
                             return true;
                         },
                         shard.scratch());
-        return found.isEmpty() ? null : found.get(0);
-    }
-
-    @Override
-    protected LongSupplier unmarkedOffsets(Topic topic) {
-        int queueNo = topic.queueNo(0);
-        long end = shard.shard().queues().maxOffset(queueNo);
-        long[] next = {shard.shard().queues().minOffset(queueNo)};
-        return () -> {
-            RedriveMarks marks = marks(topic);
-            IndexEntries entry = new IndexEntries(1);
-            next[0] = Math.max(next[0], marks.floor());
-            while (next[0] < end) {
-                long at = next[0]++;
-                if (exists(queueNo, at, entry)
-                        && !marks.isRedriven(at, firstPosition(queueNo, at, entry.position(0)))) {
-                    return at;
-                }
-            }
-            return -1;
-        };
+        return found.isEmpty() || resend.isReplaced(offset, () -> MessageViews.offsetId(found.get(0), shard))
+                ? null
+                : found.get(0);
     }
 
     @Override
@@ -313,9 +327,19 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
     }
 
     @Override
-    protected void deleteMessages(Topic topic) {
-        long unused = shard.<Long>execute(
-                outcome -> Purge.of(topic.name(), shard.shard().queues(), outcome));
+    protected long deleteBefore(Topic topic, long end) {
+        long begin = offsets(topic).begin();
+        List<Long> unused =
+                shard.execute(outcome -> Purge.before(topic.name(), List.of(0), List.of(end), shard.queues(), outcome));
+        ResolvedPages.Changes pages =
+                new ResolvedPages(shard.shard().catalog().table(), topic.name(), topic.queueNo(0)).takeChanges(end);
+        if (!pages.deleted().isEmpty()) {
+            shard.change(decision -> {
+                decision.requireSpace(Decision.RECORDS_BYTES);
+                pages.apply(decision);
+            });
+        }
+        return Math.max(0, end - begin);
     }
 
     @Override
@@ -324,44 +348,21 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
         shard.change(decision -> {
             decision.requireSpace(Decision.RECORDS_BYTES);
             StateCommands.deleteTopic(decision, topic.name());
-            decision.delete(key(topic));
+            decision.delete(DeadLetterMarks.key(shard, topic));
         });
     }
 
-    private DeadLetter view(MessageView message, RedriveMarks marks) {
-        long position = OffsetMessageId.decode(message.offsetId()).position();
-        Topic topic = shard.broker().catalog().topic(message.topic());
-        if (topic != null && marks.aheadCount() > 0) {
-            position = firstPosition(topic.queueNo(0), message.offset(), position);
-        }
+    private static DeadLetter view(MessageView message, DeadLetterMarks marks) {
         return new DeadLetter(
                 message.topic().substring(Names.DEAD_LETTER_PREFIX.length()),
                 message,
                 ResentProperties.originTopic(message.properties()::get),
-                marks.isRedriven(message.offset(), position));
+                marks.isResolved(
+                        message.offset(),
+                        () -> OffsetMessageId.decode(message.offsetId()).position()));
     }
 
-    /**
-     * Loads the marks that record which dead letters were redriven. If the queue was recreated since the marks were
-     * saved, resets the offset below which all dead letters count as redriven.
-     */
-    private RedriveMarks marks(Topic topic) {
-        var marks = new RedriveMarks(shard.shard().catalog().table().getOrDefault(key(topic), RedrivenLetters.NONE));
-        boolean isStale = marks.fenceOffset() >= 0 && !isFenceIntact(topic.queueNo(0), marks);
-        if (marks.floor() > shard.shard().queues().minOffset(topic.queueNo(0)) && isStale) {
-            marks.resetFloor();
-        }
-        return marks;
-    }
-
-    private boolean isFenceIntact(int queueNo, RedriveMarks marks) {
-        IndexEntries entries = new IndexEntries(1);
-        return shard.shard().queues().copy(queueNo, marks.fenceOffset(), 1, entries) == 1
-                && entries.firstOffset() == marks.fenceOffset()
-                && firstPosition(queueNo, marks.fenceOffset(), entries.position(0)) == marks.fencePosition();
-    }
-
-    private StateKey<RedrivenLetters> key(Topic topic) {
-        return MARKS.key(topic.name(), shard.brokerName(), "0");
+    private DeadLetterMarks marks(Topic topic) {
+        return new DeadLetterMarks(shard, topic);
     }
 }

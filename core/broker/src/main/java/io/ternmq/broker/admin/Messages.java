@@ -37,6 +37,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,7 @@ public final class Messages implements MessageAdmin {
 
     @Override
     public Page<MessageView> browse(MessageQuery query, Page.Request page) {
-        return scan(List.of(browsable(query.topic())), query, page.after(), page.limit())
+        return scan(List.of(browsable(query.topic())), query, record -> true, page.after(), page.limit())
                 .page(page.limit());
     }
 
@@ -94,7 +95,7 @@ public final class Messages implements MessageAdmin {
         PageSize.checkCount(limit);
         Topic topic = browsable(query.topic());
         if (!cursor.isEmpty()) {
-            MergedScan<MessageView> scan = scan(List.of(topic), query, cursor, limit);
+            MergedScan<MessageView> scan = scan(List.of(topic), query, record -> true, cursor, limit);
             return new Tail(scan.take(limit), scan.cursor());
         }
         Map<Integer, Long> ends = IntStream.of(queueIds(topic, query.partition()))
@@ -111,9 +112,11 @@ public final class Messages implements MessageAdmin {
 
     /**
      * @param topics scanned together; the query's topic is ignored
+     * @param isWanted a condition in addition to the query's filter
      * @param limit how many messages the caller will take
      */
-    MergedScan<MessageView> scan(List<Topic> topics, MessageQuery query, String cursor, int limit) {
+    MergedScan<MessageView> scan(
+            List<Topic> topics, MessageQuery query, Predicate<MessageRecord> isWanted, String cursor, int limit) {
         ScanCursor start = ScanCursor.parse(cursor);
         var budget = new PartitionScan.Budget(SCAN_COUNT_MAX, SCAN_BYTES_MAX);
         var share = PartitionScan.Share.of(
@@ -126,7 +129,7 @@ public final class Messages implements MessageAdmin {
             for (int queueId : queueIds(topic, query.partition())) {
                 int queueNo = topic.queueNo(queueId);
                 ScanCursor.Window window = start.remaining(queueNo, stored(queueNo, query), query);
-                scans.add(new PartitionScan(shard, queueNo, window, query, budget, share));
+                scans.add(new PartitionScan(shard, queueNo, window, query, isWanted, budget, share));
             }
         }
         return new MergedScan<>(scans, Comparator.comparing(MessageView::stored), query.newestFirst());
@@ -299,14 +302,16 @@ public final class Messages implements MessageAdmin {
                 .readMessage(
                         OffsetMessageId.decode(message.offsetId()).position(),
                         (buffer, index, length, offset) -> {
-                            copy[0] = ResendRequest.of(new MessageRecord().wrap(buffer, index, length), to);
+                            MessageRecord record = new MessageRecord().wrap(buffer, index, length);
+                            ResendRequest edited = ResendRequest.of(record, to).edited(edit.body(), edit.properties());
+                            Topic same = to.equals(topic) ? shard.topic(topic) : null;
+                            copy[0] = edited.toQueue(edited.queueLike(record, record.queueId(), same));
                             return true;
                         },
                         shard.scratch());
         if (!found) {
             throw SearchRules.unknownMessage(topic, id);
         }
-        ResendRequest resent = copy[0].edited(edit.body(), edit.properties());
-        return shard.payingProducer().send(resent.with(null, Map.of(PropertyNames.UNIQUE_KEY, "")));
+        return shard.payingProducer().send(copy[0].with(null, Map.of(PropertyNames.UNIQUE_KEY, "")));
     }
 }

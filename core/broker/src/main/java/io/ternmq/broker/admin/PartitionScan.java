@@ -82,7 +82,13 @@ final class PartitionScan implements MergedScan.Source<MessageView> {
     }
 
     PartitionScan(
-            ShardAccess shard, int queueNo, ScanCursor.Window window, MessageQuery query, Budget budget, Share share) {
+            ShardAccess shard,
+            int queueNo,
+            ScanCursor.Window window,
+            MessageQuery query,
+            Predicate<MessageRecord> isWanted,
+            Budget budget,
+            Share share) {
         this.share = share;
         this.reader = shard.reader();
         this.queues = shard.shard().queues();
@@ -93,7 +99,7 @@ final class PartitionScan implements MergedScan.Source<MessageView> {
         this.end = window.end();
         this.at = query.newestFirst() ? end : begin;
         this.query = query;
-        this.filter = MessageViews.compile(query.filter());
+        this.filter = MessageViews.compile(query.filter()).and(isWanted);
         String tag = query.filter().tag();
         int tagHash = tag == null ? 0 : TagHash.of(tag);
         this.tags = tagHash == 0 ? TagFilter.ALL : hash -> hash == tagHash;

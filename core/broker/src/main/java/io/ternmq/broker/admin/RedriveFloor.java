@@ -12,7 +12,7 @@ import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.FormerPosition;
 import org.agrona.collections.MutableBoolean;
 
-/** Tells retention up to where a topic's dead letters were retried or redriven. Thread-safe; may read the log. */
+/** Tells retention up to where a topic's dead letters are resolved. Thread-safe; may read the log. */
 public final class RedriveFloor {
     private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
 
@@ -22,7 +22,7 @@ public final class RedriveFloor {
     public static long of(Shard shard, Topic topic, ReadScratch scratch) {
         StateTable table = shard.catalog().table();
         long end = 0;
-        for (StateKey<RedrivenLetters> key : table.keys(DeadLetters.MARKS, topic.name())) {
+        for (StateKey<RedrivenLetters> key : table.keys(DeadLetterMarks.MARKS, topic.name())) {
             RedrivenLetters marks = table.getOrDefault(key, RedrivenLetters.NONE);
             if (marks.fenceOffset() >= end && hasFence(shard, topic.queueNo(0), marks, scratch)) {
                 end = marks.fenceOffset() + 1;

@@ -14,10 +14,13 @@ import io.ternmq.protocol.send.SendTarget;
 import io.ternmq.protocol.send.SingleMessage;
 import io.ternmq.protocol.send.StoreOptions;
 import io.ternmq.shard.catalog.Destination;
+import io.ternmq.shard.catalog.Partitioner;
+import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendRule;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,7 +100,26 @@ record ResendRequest(
         int chosen = Destination.followsKey(stored) || properties.containsKey(PropertyNames.SHARDING_KEY)
                 ? SendTarget.ANY_QUEUE
                 : (int) MessageProperties.number(stored, SendTarget.ANY_QUEUE);
+        return toQueue(chosen);
+    }
+
+    ResendRequest toQueue(int chosen) {
         return new ResendRequest(topic, properties, body, flag, sysFlag, bornMs, alongside, chosen);
+    }
+
+    /**
+     * Returns the queue for this copy of a Kafka record: its original's, unless the key was edited. Only the producer
+     * knows how it has hashed the key. Any other copy is placed like a new message.
+     *
+     * @param origin the topic that has the original's queue; null if the copy goes to another one
+     */
+    int queueLike(MessageRecord original, long originalQueueId, @Nullable Topic origin) {
+        boolean staysThere = (sysFlag & SysFlag.ORDERED_BY_KEY) != 0
+                && origin != null
+                && originalQueueId >= 0
+                && originalQueueId < origin.writeQueues()
+                && Objects.equals(Partitioner.key(original::property), Partitioner.key(properties::get));
+        return staysThere ? (int) originalQueueId : SendTarget.ANY_QUEUE;
     }
 
     /** Returns a copy with the expiry time of a timer that is moved. Other resent messages lose theirs. */

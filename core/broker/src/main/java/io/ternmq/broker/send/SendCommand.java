@@ -144,6 +144,11 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
     }
 
     @Override
+    public boolean isDuplicate(int i) {
+        return window != null && (firstOf(i) != null || otherBroker(i) != null);
+    }
+
+    @Override
     public @Nullable OtherBroker otherBroker(int i) {
         return once == null ? null : once.otherBrokerOf(i);
     }

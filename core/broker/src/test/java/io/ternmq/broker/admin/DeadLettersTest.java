@@ -5,16 +5,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
+import io.ternmq.admin.DeadLetterAdmin.Action;
 import io.ternmq.admin.DeadLetterAdmin.Batch;
+import io.ternmq.admin.DeadLetterAdmin.Resolution;
+import io.ternmq.admin.DeadLetterAdmin.Selection;
 import io.ternmq.admin.DeadLetterAdmin.Summary;
 import io.ternmq.admin.JobAdmin.StepOutcome;
+import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.SentMessage;
+import io.ternmq.admin.common.DeadLetterTriage;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.log.LogSettings;
+import io.ternmq.log.ReadScratch;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.message.HostAddress;
@@ -40,6 +46,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -142,7 +149,7 @@ class DeadLettersTest {
         redrive(0L);
         // The listener runs during the commit that deletes the topic, so its read precedes any later command.
         var hasMarks = new CompletableFuture<Boolean>();
-        var marks = DeadLetters.MARKS.key(topic, "broker", "0");
+        var marks = DeadLetterMarks.MARKS.key(topic, "broker", "0");
         assertThat(shard.catalog().table().get(marks)).isNotNull();
         shard.catalog().addTopicListener(name -> {
             boolean unused = shard.submit(StateCommand.read(
@@ -180,13 +187,65 @@ class DeadLettersTest {
                         "3 null",
                         "3 it was redriven before",
                         "9 it no longer exists",
-                        "5 null");
+                        "5 null",
+                        "4 the topic 'closed' is not writable");
 
         assertThat(messageCount("orders")).isEqualTo(4);
         assertThat(call(admin -> admin.deadLetters().read(GROUP, 0, true, 10, 0))
                         .items())
                 .extracting(letter -> letter.message().offset())
                 .containsExactly(2L, 4L);
+    }
+
+    @Test
+    void anySubsetIsResolvedInAnyOrderAndItsMarksGoWithTheOldest() {
+        String topic = Names.deadLetterTopic(GROUP);
+        int count = 2 * ResolvedPages.PAGE_OFFSETS + 100;
+        call(admin -> admin.topics().put(TopicConfig.of("orders", 1)));
+        call(admin -> admin.topics().put(TopicConfig.of(topic, 1)));
+        var random = new Random(7);
+        int[] counts = new int[4];
+        for (int i = 0; i < count; i++) {
+            int kind = i == 0 ? 3 : random.nextInt(3);
+            counts[kind]++;
+            send(
+                    topic,
+                    Map.of(PropertyNames.DEAD_LETTER_ORIGIN_TOPIC, "orders", PropertyNames.FAILURE, "error " + kind),
+                    10);
+        }
+
+        long left = count;
+        for (int kind = 0; kind < counts.length; kind++) {
+            assertThat(shard.catalog().table().count(ResolvedPages.PAGES)).isEqualTo(kind == 0 ? 0 : 3);
+            assertThat(resolve(kind == 1 ? Action.REDRIVE : Action.DISCARD, "error " + kind))
+                    .isEqualTo(counts[kind]);
+            assertThat(resolve(Action.REDRIVE, "error " + kind)).isZero();
+            left -= counts[kind];
+            assertThat(this.<List<Summary>>call(admin -> admin.deadLetters().summaries())).containsExactly(new Summary(GROUP, count, left));
+        }
+
+        assertThat(messageCount("orders")).isEqualTo(counts[1]);
+        assertThat(shard.catalog().table().count(ResolvedPages.PAGES)).isOne();
+        try (var scratch = new ReadScratch()) {
+            assertThat(RedriveFloor.of(shard, call(admin -> admin.shard().topic(topic)), scratch))
+                    .isEqualTo(count);
+        }
+        call(admin -> admin.deadLetters().purge(GROUP));
+        assertThat(shard.catalog().table().count(ResolvedPages.PAGES)).isZero();
+    }
+
+    private long resolve(Action action, String error) {
+        var selection = new Selection(error, null, null, null, MessageQuery.Filter.ALL, 0, false);
+        var count = new AtomicLong();
+        return call(admin -> {
+            DeadLetterTriage.plan(admin.deadLetters(), GROUP, null, selection, null, counted -> {})
+                    .run(
+                            admin.deadLetters(),
+                            Resolution.of(action, null),
+                            700,
+                            step -> count.addAndGet(step.resolvedCount()));
+            return count.get();
+        });
     }
 
     @Test

@@ -10,22 +10,13 @@ import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class JobsTest {
     private final ScheduledExecutorService threads = Executors.newSingleThreadScheduledExecutor();
-    private final Jobs jobs = new Jobs(
-            threads,
-            () -> 0,
-            () -> 1,
-            () -> null,
-            failure -> failure instanceof RejectedException rejected ? rejected.detail() : null,
-            (text, failure) -> {},
-            () -> {});
-    private final AtomicInteger ends = new AtomicInteger();
+    private final Jobs jobs = new Jobs(threads, () -> 0, () -> 1, () -> null, (text, failure) -> {}, () -> {});
+    private final AtomicInteger steps = new AtomicInteger();
 
     @AfterEach
     void close() {
@@ -33,50 +24,41 @@ class JobsTest {
     }
 
     @Test
-    void aStepThatCrashesFailsTheJobWithItsReasonAndStillEndsIt() {
-        JobAdmin.Job job = run(() -> {
+    void aStepThatCrashesFailsTheJobWithItsReason() {
+        JobAdmin.Job job = run((countMax, outcomes) -> {
             throw new IllegalStateException("broken step");
         });
+
         assertThat(job.state()).isEqualTo(JobAdmin.State.FAILED);
-        assertThat(ends).as("the work saves its progress at the end").hasValue(1);
         assertThat(job.failures()).singleElement().asString().contains("broken step");
     }
 
     @Test
-    void aRejectedStepFailsOnlyItself() {
-        AtomicInteger steps = new AtomicInteger();
-        JobAdmin.Job job = run(() -> {
+    void aJobWaitsWhileTheQueueIsBusy() {
+        JobAdmin.Job job = run((countMax, outcomes) -> {
             if (steps.incrementAndGet() == 1) {
-                throw RejectedException.busy();
+                throw RejectedException.busy().toAdminException();
             }
-            return steps.get() <= 3;
+            outcomes.accept("message", null);
+            return steps.get() < 3;
         });
-        assertThat(job).extracting("state", "done", "failed").containsExactly(JobAdmin.State.DONE, 2L, 1L);
-        assertThat(ends).hasValue(1);
+
+        assertThat(job).extracting("state", "done", "failed").containsExactly(JobAdmin.State.DONE, 2L, 0L);
     }
 
-    private JobAdmin.Job run(BooleanSupplier step) {
-        long id = jobs.start("test", "billing", 3, 1_000, null, new Jobs.Work() {
-                    @Override
-                    public boolean perform(long countMax, Consumer<String> done) {
-                        boolean isPerformed = step.getAsBoolean();
-                        if (isPerformed) {
-                            done.accept("message");
-                        }
-                        return isPerformed;
-                    }
+    @Test
+    void aFailureIsNamedHoweverManyStepsHaveSucceededBefore() {
+        JobAdmin.Job job = run((countMax, outcomes) -> {
+            outcomes.accept("m" + steps.incrementAndGet(), steps.get() == 1_500 ? "too large" : null);
+            return steps.get() < 2_000;
+        });
 
-                    @Override
-                    public String rejectedSubject() {
-                        return "message";
-                    }
+        assertThat(job).extracting("state", "done", "failed").containsExactly(JobAdmin.State.DONE, 1_999L, 1L);
+        assertThat(jobs.outcomes(job.id())).contains(new JobAdmin.StepOutcome("m1500", "too large", null));
+    }
 
-                    @Override
-                    public void end() {
-                        ends.incrementAndGet();
-                    }
-                })
-                .id();
+    private JobAdmin.Job run(Jobs.Work work) {
+        long id = jobs.start("test", "billing", 3, 100_000, null, work).id();
         return await().atMost(Duration.ofSeconds(25))
                 .until(() -> jobs.get(id), job -> job.state() != JobAdmin.State.RUNNING);
     }

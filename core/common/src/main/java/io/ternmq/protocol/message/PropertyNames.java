@@ -99,6 +99,9 @@ public final class PropertyNames {
     /** Marks a copy of a dead letter that was made after its original topic had been deleted. */
     public static final String ORIGIN_DELETED = "TERN_ORIGIN_DELETED";
 
+    /** Set on the retries and dead letters of a Kafka record: the queue that its producer has chosen, in this shard. */
+    public static final String ORIGIN_QUEUE_ID = "TERN_ORIGIN_QID";
+
     // These hold the BinaryFields of a message.
     public static final String BINARY_KEY = "__TERN_KEY";
     public static final String BINARY_HEADERS = "__TERN_HEADERS";

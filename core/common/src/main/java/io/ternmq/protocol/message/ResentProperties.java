@@ -18,6 +18,7 @@ public final class ResentProperties {
             PropertyNames.DEAD_LETTER_ORIGIN_MESSAGE_ID,
             PropertyNames.DEAD_LETTER_RETRIES,
             PropertyNames.ORIGIN_DELETED,
+            PropertyNames.ORIGIN_QUEUE_ID,
             PropertyNames.RECONSUME_TIME,
             PropertyNames.MAX_RECONSUME_TIMES,
             PropertyNames.FIRST_POP_TIME,

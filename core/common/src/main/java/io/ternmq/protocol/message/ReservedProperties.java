@@ -48,6 +48,7 @@ public final class ReservedProperties {
             PropertyNames.PAYER,
             PropertyNames.DEAD_LETTER_RETRIES,
             PropertyNames.ORIGIN_DELETED,
+            PropertyNames.ORIGIN_QUEUE_ID,
             DEAD_LETTER_ORIGIN_TOPIC,
             DEAD_LETTER_ORIGIN_MESSAGE_ID,
             RECONSUME_TIME,

@@ -28,13 +28,19 @@ public sealed interface Settlement {
     /**
      * Reports a failure, so that the message is redelivered.
      *
-     * @param delayMs at least 1
+     * @param delayMs at least 1, or {@link #GROUP_DELAY}
      * @param retryMax a retry limit that applies only if it is higher than the group's limit
      * @param attempt the number of the failed attempt, from 1. If it was the last one, the message is dead-lettered
      *     at once instead of after the delay. 0 if the consumer does not report it
      * @param failure the reason to record if the message is dead-lettered; may be empty
      */
     record Retried(long delayMs, int retryMax, int attempt, String failure) implements Settlement {
+
+        /** As the attempt: the queue looks it up, for a consumer that keeps no state. */
+        public static final int COUNTED_BY_QUEUE = -1;
+
+        /** As the delay, together with {@link #COUNTED_BY_QUEUE}: the group's delay after that attempt. */
+        public static final long GROUP_DELAY = 0;
 
         public Retried(long delayMs, int retryMax) {
             this(delayMs, retryMax, 0, "");

@@ -26,6 +26,9 @@ public record StoredOffset(int queueId, long offset, String broker) {
      */
     public static final String BROKERS_FIELD = "storedBy";
 
+    /** Present if a single message was not stored, because it is a duplicate. */
+    public static final String DUPLICATE_FIELD = "duplicate";
+
     public StoredOffset(int queueId, long offset) {
         this(queueId, offset, "");
     }

@@ -61,6 +61,11 @@ public interface StoredMessages {
         return null;
     }
 
+    /** Returns whether the i-th message was not stored, because its id is in the topic's deduplication window. */
+    default boolean isDuplicate(int i) {
+        return false;
+    }
+
     default int uniqueKeyIndex() {
         return 0;
     }

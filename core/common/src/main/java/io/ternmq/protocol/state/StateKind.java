@@ -21,6 +21,7 @@ public enum StateKind {
     LANE(14),
     REQUEST_MODE(15),
     REDRIVE_MARKS(16),
+    RESOLVED_PAGE(250),
     KAFKA_ONLY(17),
     GROUP_LAST_USED(18),
     SUBSCRIPTION(230),

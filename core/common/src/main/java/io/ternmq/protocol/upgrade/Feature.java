@@ -28,7 +28,9 @@ public enum Feature {
     /** Subscriptions without offsets, starts behind the first message and recent losses are stored for retention. */
     RETENTION_HOLDS(FeatureLevel.V0_6),
     /** A group's pause can have an end. */
-    TIMED_PAUSE(FeatureLevel.V0_6);
+    TIMED_PAUSE(FeatureLevel.V0_6),
+    /** Dead letters that are resolved before an older one are marked in bitmaps, so there can be millions. */
+    RESOLVED_PAGES(FeatureLevel.V0_6);
 
     private final FeatureLevel firstLevel;
 

@@ -26,6 +26,7 @@ public record AuditRequest(String action, String subject, String who, Map<String
     private static final int VALUE_CHARS_MAX = 200;
     private static final int RESULT_CHARS_MAX = 100_000;
     private static final String SUBJECT = "subject";
+    private static final String ACTION = "action";
 
     /**
      * Builds the audit entry for a call. The operation's {@link Audited} annotation selects the parameters to record.
@@ -45,12 +46,13 @@ public record AuditRequest(String action, String subject, String who, Map<String
             }
         }
         String subject = Objects.requireNonNullElse(values.remove(values.containsKey(SUBJECT) ? SUBJECT : "name"), "");
+        String action = values.containsKey(ACTION) ? audited.value() + " " + values.remove(ACTION) : audited.value();
         HostAddress from = caller.address();
         Map<String, String> details = new LinkedHashMap<>();
         details.put("from", from.port() == 0 ? ip(from) : from.toString());
         details.put("outcome", shorten(NameEscaping.unescape(outcome), TEXT_CHARS_MAX));
         values.forEach((name, value) -> details.putIfAbsent(name, shorten(value, VALUE_CHARS_MAX)));
-        return new AuditRequest(audited.value(), shorten(subject, TEXT_CHARS_MAX), caller.name(), details);
+        return new AuditRequest(action, shorten(subject, TEXT_CHARS_MAX), caller.name(), details);
     }
 
     /** Adds the operation's result. Its values may be long, because a cut list of offsets could not undo a reset. */

@@ -32,6 +32,7 @@ final class ChangeOrder {
     /** Other areas also have operations that take long, and must not hold a lock. */
     private static final Set<String> OPERATIONS = Set.of(
             "deadLetters.purge",
+            "deadLetters.purgeWithin",
             "members.setMode",
             "definitions.load",
             "alerts.putRule",

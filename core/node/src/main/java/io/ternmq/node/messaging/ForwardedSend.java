@@ -25,6 +25,11 @@ record ForwardedSend(List<Sent.Receipt> receipts) implements StoredMessages {
     }
 
     @Override
+    public boolean isDuplicate(int i) {
+        return receipts.get(i).isDuplicate();
+    }
+
+    @Override
     public @Nullable String recallHandle(String brokerName) {
         return receipts.get(0).recallHandle();
     }

@@ -40,10 +40,11 @@ public record Sent(
             @WireName("partition") int queueId,
             long offset,
             @Nullable String recallHandle,
-            @Nullable String otherBroker) {
+            @Nullable String otherBroker,
+            boolean isDuplicate) {
 
         public Receipt(String id, int queueId, long offset, @Nullable String recallHandle) {
-            this(id, queueId, offset, recallHandle, null);
+            this(id, queueId, offset, recallHandle, null, false);
         }
     }
 
@@ -68,7 +69,8 @@ public record Sent(
                     stored.queueId(i),
                     stored.offset(i),
                     recallHandle,
-                    other == null ? null : other.name()));
+                    other == null ? null : other.name(),
+                    stored.isDuplicate(i)));
         }
         return new Sent(broker, receipts);
     }

@@ -354,27 +354,6 @@ public final class StateCommands {
         decision.requireHeadroom(MemoryUse.METADATA, write.growthBytes());
     }
 
-    /** Returns the rule that sets a row of the state table atomically with a message. */
-    public static <V> AppendRule withState(StateKey<V> key, V value) {
-        return new AppendRule() {
-            @Override
-            public boolean admits(Command command, Decision decision) {
-                try {
-                    admit(decision, new StateWrite(decision.state(), key, value));
-                    return true;
-                } catch (RejectedException rejection) {
-                    command.reject(rejection.errorCode(), rejection.detail());
-                    return false;
-                }
-            }
-
-            @Override
-            public void appended(EncodedMessage message, Decision decision) {
-                decision.put(key, value);
-            }
-        };
-    }
-
     private static void admitSetting(Decision decision, SettingKey key, String value) {
         Settings settings = decision.state().settings();
         String problem = settings.problem(key, value);

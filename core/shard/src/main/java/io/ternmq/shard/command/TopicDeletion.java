@@ -2,6 +2,7 @@ package io.ternmq.shard.command;
 
 import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.state.StateId;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
@@ -9,10 +10,12 @@ import io.ternmq.protocol.state.StateType;
 import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.legacy.RetentionUntilText;
+import io.ternmq.shard.record.StateChanged;
 import io.ternmq.shard.record.TopicDeleted;
 import io.ternmq.shard.state.DelayCursors;
 import io.ternmq.shard.state.ShardState;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -67,6 +70,9 @@ public final class TopicDeletion {
         state.topics().legacy().delete(topic).forEach(decision::append);
         FormerPlacement.remember(decision, topic);
         UserPartitions.remove(decision, deleted.topic());
+        for (StateId marks : List.copyOf(state.table().ids(StateKind.RESOLVED_PAGE, topic.name()))) {
+            decision.append(new StateChanged(marks, null));
+        }
         decision.append(deleted);
         long position = decision.lastRecordPosition();
         forgetOldest(decision, DeletedTopics.key(deleted.topic()));

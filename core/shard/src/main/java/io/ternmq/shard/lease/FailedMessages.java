@@ -1,6 +1,7 @@
 package io.ternmq.shard.lease;
 
 import io.ternmq.log.CommitLog;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
@@ -56,6 +57,13 @@ final class FailedMessages {
      */
     void add(MessageLease messageLease) {
         failed.add(messageLease);
+    }
+
+    /** Returns how often a message was delivered before it was moved to the retry topic. It may read the log. */
+    int earlierAttempts(MessageLease lease) {
+        return Names.isRetryTopic(lease.queue().topic().name())
+                ? copier.earlierAttempts(lease.queue().queueNo(), lease.offset())
+                : 0;
     }
 
     boolean isEmpty() {

@@ -178,6 +178,9 @@ public final class Leases {
      */
     public Command nack(LeaseHandle handle, Settlement.Retried retried, Outcome<ChangedLease> outcome) {
         return StateCommand.write(outcome, d -> {
+            if (retried.attempt() == Settlement.Retried.COUNTED_BY_QUEUE) {
+                return renew(handle, 1, d, (queue, lease) -> nackCounted(queue, lease, retried, d.nowMs()));
+            }
             if (retried.attempt()
                     <= Math.max(retried.retryMax(), retryMax(handle.queue().group()))) {
                 return nack(handle, retried, d);
@@ -185,6 +188,22 @@ public final class Leases {
             String failure = SendBackCopier.Options.oneLine(retried.failure());
             return renew(handle, retried.delayMs(), d, (queue, lease) -> queue.deadLetter(lease, failure));
         });
+    }
+
+    private void nackCounted(QueueLeases queue, MessageLease lease, Settlement.Retried retried, long nowMs) {
+        String name = queue.topic().group();
+        GroupConfig group = Objects.requireNonNullElseGet(state.groups().get(name), () -> GroupConfig.of(name));
+        int attempt = lease.attempts() + failedMessages.earlierAttempts(lease);
+        if (attempt > Math.max(group.retryMax(), lease.retryMax())) {
+            queue.deadLetter(lease, SendBackCopier.Options.oneLine(retried.failure()));
+            return;
+        }
+        long delayMs = retried.delayMs() == Settlement.Retried.GROUP_DELAY
+                ? Math.max(1, group.retryPolicy().delayMs(Math.max(0, attempt - 1)))
+                : retried.delayMs();
+        lease.renew(nowMs, nowMs + delayMs, deadlines);
+        queue.noteFailure(lease, retried.failure());
+        queue.retryLater(lease, delayMs);
     }
 
     /** Nacks messages as {@link Settlement.RetriedInPlace} describes. */

@@ -130,6 +130,17 @@ final class RetryCopier {
         return Result.COPIED;
     }
 
+    /** Returns 0 if the message is gone. */
+    int earlierAttempts(int queueNo, long offset) {
+        int[] attempts = {0};
+        RecordSink sink = (buffer, index, length, at) -> {
+            attempts[0] = at == offset ? EarlierAttempts.of(new MessageRecord().wrap(buffer, index, length)) : 0;
+            return true;
+        };
+        ReadResult unused = log.reader().readUncommitted(queueNo, offset, ReadLimits.ONE, sink, scratch);
+        return attempts[0];
+    }
+
     long copiedBytes() {
         return copiedBytes;
     }

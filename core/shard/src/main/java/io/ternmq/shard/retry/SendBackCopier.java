@@ -6,6 +6,7 @@ import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ResentProperties;
+import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.TopicConfig;
@@ -205,6 +206,9 @@ public final class SendBackCopier {
         }
         properties.putIfAbsent(
                 PropertyNames.ORIGIN_MESSAGE_ID, OffsetMessageId.of(record).encode());
+        if (!Names.isGroupTopic(record.topic()) && (record.sysFlag() & SysFlag.ORDERED_BY_KEY) != 0) {
+            properties.put(PropertyNames.ORIGIN_QUEUE_ID, Integer.toString(record.queueId()));
+        }
         properties.remove(PropertyNames.DELAY_LEVEL);
         properties.remove(PropertyNames.ORIGIN_DELETED);
         if (ResentProperties.deadLetterSource(properties::get) != null && isOriginDeleted.test(record)) {

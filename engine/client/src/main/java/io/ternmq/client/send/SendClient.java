@@ -16,6 +16,7 @@ import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.SysFlag;
+import io.ternmq.protocol.remoting.StoredOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -130,7 +131,11 @@ public final class SendClient {
         return submitAlone(partition, new PendingSend<>(context, encoded, message.options(), (receipt, response) -> {
             Partition stored = receipt.partition();
             int number = context.routes().numbers(stored.broker()).of(stored.topic(), stored.id());
-            return new RawSendResult(receipt, Objects.requireNonNullElse(response.get("msgId"), ""), number);
+            return new RawSendResult(
+                    receipt,
+                    Objects.requireNonNullElse(response.get("msgId"), ""),
+                    number,
+                    response.get(StoredOffset.DUPLICATE_FIELD) != null);
         }));
     }
 

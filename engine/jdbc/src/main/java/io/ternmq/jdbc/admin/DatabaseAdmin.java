@@ -1,6 +1,5 @@
 package io.ternmq.jdbc.admin;
 
-import io.ternmq.InvalidRequestException;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.BackupAdmin;
@@ -87,9 +86,6 @@ public final class DatabaseAdmin extends SingleShardAdmin {
                 clock::nowMs,
                 () -> Jobs.clusterWideId(clock.nowMs()),
                 () -> null,
-                failure -> failure instanceof AdminException || failure instanceof InvalidRequestException
-                        ? failure.getMessage()
-                        : null,
                 LOG::error,
                 () -> limits.hit(LimitKind.ADMIN_JOBS, ""));
     }

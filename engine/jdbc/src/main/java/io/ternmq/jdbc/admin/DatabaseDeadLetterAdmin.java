@@ -1,22 +1,22 @@
 package io.ternmq.jdbc.admin;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.MessageQuery;
-import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.common.DeadLetterRules;
 import io.ternmq.admin.common.Jobs;
+import io.ternmq.admin.common.ScanCursor;
 import io.ternmq.admin.common.SearchRules;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.ResolvedMarks;
 import io.ternmq.protocol.attribute.TopicRetention;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ResentProperties;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -72,10 +72,33 @@ final class DatabaseDeadLetterAdmin extends DeadLetterRules<TopicState> {
     }
 
     @Override
-    protected Page<DeadLetter> scan(List<TopicState> topics, MessageQuery query, Page.Request page) {
+    protected ScanCursor.Window offsets(TopicState topic) {
+        return new ScanCursor.Window(
+                range(topic).begin(),
+                Math.max(range(topic).begin(), range(topic).end()));
+    }
+
+    @Override
+    protected @Nullable String failure(DeadLetter letter) {
+        return letter.message().properties().get(PropertyNames.FAILURE);
+    }
+
+    @Override
+    protected Page<DeadLetter> scan(
+            List<TopicState> topics,
+            MessageQuery query,
+            BiPredicate<@Nullable String, @Nullable String> isWanted,
+            Page.Request page) {
         List<LogRange> ranges =
                 topics.stream().map(DatabaseDeadLetterAdmin::range).toList();
-        Page<LogEntry> found = LogScan.of(context.rows(), ranges, query, page.after(), page.limit())
+        Page<LogEntry> found = LogScan.of(
+                        context.rows(),
+                        ranges,
+                        query,
+                        entry -> isWanted.test(
+                                entry.property(PropertyNames.FAILURE), ResentProperties.originTopic(entry::property)),
+                        page.after(),
+                        page.limit())
                 .page(page.limit());
         return new Page<>(letters(found.items(), query.bodyBytesMax()), found.next());
     }
@@ -128,8 +151,23 @@ final class DatabaseDeadLetterAdmin extends DeadLetterRules<TopicState> {
     }
 
     @Override
+    protected boolean hasGroup(String group) {
+        return context.catalog().findGroup(group).isPresent();
+    }
+
+    @Override
+    protected void requireWritable(String topic) {
+        JdbcNames.requireNotInternal(topic);
+        if (context.catalog().find(topic).isEmpty()) {
+            throw unknownTopic(topic);
+        }
+    }
+
+    @Override
     protected void resend(Resend resend, List<Long> offsets, Consumer<ResendResult> results) {
-        List<LogEntry> letters = context.rows().leadingEntries(range(topic(resend.group())), offsets);
+        List<LogEntry> letters = context.rows().leadingEntries(range(topic(resend.group())), offsets).stream()
+                .takeWhile(letter -> !resend.isReplaced(letter.offset(), letter::offsetId))
+                .toList();
         if (letters.isEmpty()) {
             results.accept(ResendResult.MISSING);
         } else {
@@ -138,36 +176,8 @@ final class DatabaseDeadLetterAdmin extends DeadLetterRules<TopicState> {
     }
 
     @Override
-    protected void resend(Resend resend, MessageView letter, Consumer<ResendResult> result) {
-        context.rows()
-                .entry(range(topic(resend.group())), letter.offset())
-                .filter(entry -> entry.offsetId().equals(letter.offsetId()))
-                .ifPresentOrElse(
-                        entry -> resender.resolve(List.of(entry), resend, result),
-                        () -> result.accept(ResendResult.MISSING));
-    }
-
-    @Override
-    protected LongSupplier unmarkedOffsets(TopicState topic) {
-        List<LogRange> ranges = List.of(range(topic));
-        var query = new MessageQuery("", 0, false, null, null, null, MessageQuery.Filter.ALL, 0);
-        Deque<LogEntry> left = new ArrayDeque<>();
-        Deque<String> cursor = new ArrayDeque<>(List.of(""));
-        return () -> {
-            while (left.isEmpty() && !cursor.isEmpty()) {
-                Page<LogEntry> page = LogScan.of(context.rows(), ranges, query, cursor.element(), OFFSETS_MAX)
-                        .page(OFFSETS_MAX);
-                Set<String> resolved = resolved(page.items());
-                page.items().stream()
-                        .filter(each -> !resolved.contains(each.offsetId()))
-                        .forEach(left::add);
-                cursor.clear();
-                if (page.next() != null) {
-                    cursor.add(page.next());
-                }
-            }
-            return left.isEmpty() ? -1 : left.remove().offset();
-        };
+    protected @Nullable AdminException rejection(RuntimeException failure) {
+        return Rejections.of(failure);
     }
 
     @Override
@@ -176,8 +186,8 @@ final class DatabaseDeadLetterAdmin extends DeadLetterRules<TopicState> {
     }
 
     @Override
-    protected void deleteMessages(TopicState topic) {
-        context.purge(context.load(topic.name()));
+    protected long deleteBefore(TopicState topic, long end) {
+        return context.purge(context.load(topic.name()), partition -> end);
     }
 
     @Override

@@ -129,10 +129,10 @@ final class LogScan {
         }
     }
 
-    private LogScan(LogRows rows, MessageQuery query) {
+    private LogScan(LogRows rows, MessageQuery query, Predicate<LogEntry> isWanted) {
         this.rows = rows;
         this.query = query;
-        this.wanted = compile(query.filter());
+        this.wanted = compile(query.filter()).and(isWanted);
     }
 
     /**
@@ -140,7 +140,18 @@ final class LogScan {
      * @param limit the length of the page that will be read
      */
     static MergedScan<LogEntry> of(LogRows rows, List<LogRange> ranges, MessageQuery query, String cursor, int limit) {
-        List<Source> sources = new LogScan(rows, query).sources(ranges, ScanCursor.parse(cursor), limit);
+        return of(rows, ranges, query, entry -> true, cursor, limit);
+    }
+
+    /** @param isWanted a condition in addition to the query's filter */
+    static MergedScan<LogEntry> of(
+            LogRows rows,
+            List<LogRange> ranges,
+            MessageQuery query,
+            Predicate<LogEntry> isWanted,
+            String cursor,
+            int limit) {
+        List<Source> sources = new LogScan(rows, query, isWanted).sources(ranges, ScanCursor.parse(cursor), limit);
         return new MergedScan<>(sources, LogEntry.OLDEST_FIRST, query.newestFirst());
     }
 

@@ -5,6 +5,7 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.TernMQException;
 import io.ternmq.UnsupportedException;
 import io.ternmq.admin.AdminException;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,11 +17,18 @@ final class Rejections {
     static <T extends @Nullable Object> T translating(Supplier<T> operation) {
         try {
             return operation.get();
-        } catch (TernMQException failure) {
-            throw translate(failure, String.valueOf(failure.getMessage()));
-        } catch (IllegalArgumentException invalid) {
-            throw AdminException.invalid(String.valueOf(invalid.getMessage()));
+        } catch (TernMQException | IllegalArgumentException failure) {
+            throw Objects.requireNonNull(of(failure));
         }
+    }
+
+    /** Converts one of the engine's exceptions; returns null for any other. */
+    static @Nullable AdminException of(RuntimeException failure) {
+        String detail = String.valueOf(failure.getMessage());
+        if (failure instanceof TernMQException ofEngine) {
+            return translate(ofEngine, detail);
+        }
+        return failure instanceof IllegalArgumentException ? AdminException.invalid(detail) : null;
     }
 
     private static AdminException translate(TernMQException failure, String detail) {

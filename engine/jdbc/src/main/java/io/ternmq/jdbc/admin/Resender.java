@@ -4,6 +4,7 @@ import io.ternmq.Partition;
 import io.ternmq.QueueSelector;
 import io.ternmq.QueueSelectors;
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.SentMessage;
 import io.ternmq.admin.common.DeadLetterRules;
@@ -95,6 +96,18 @@ final class Resender {
      */
     void resolve(List<LogEntry> letters, DeadLetterRules.Resend resend, Consumer<ResendResult> results) {
         LogEntry first = letters.get(0);
+        if (resend.resolution().action() == DeadLetterAdmin.Action.DISCARD) {
+            String origin = ResentProperties.originTopic(first::property);
+            resend.requirePermitted(origin);
+            store(
+                    letters.stream()
+                            .takeWhile(dead -> Objects.equals(origin, ResentProperties.originTopic(dead::property)))
+                            .toList(),
+                    List.of(),
+                    resend,
+                    results);
+            return;
+        }
         String source = source(first, resend);
         if (source != null) {
             results.accept(result(retryInDeadLetterTopic(first, resend, source, copyForSource(first, resend))));
@@ -103,14 +116,19 @@ final class Resender {
         JdbcTopic target = target(topic(first, resend));
         List<LogEntry> batch = leadingLike(letters, target, resend);
         Map<Long, byte[]> bodies = new HashMap<>();
-        if (resend.edit().body() == null) {
-            context.rows().views(batch, Integer.MAX_VALUE).forEach(view -> bodies.put(view.offset(), view.body()));
-        }
+        context.rows()
+                .views(
+                        batch.stream()
+                                .filter(dead -> resend.edit(dead.offset()).body() == null)
+                                .toList(),
+                        Integer.MAX_VALUE)
+                .forEach(view -> bodies.put(view.offset(), view.body()));
         List<WaitingMessages.Routed> copies = new ArrayList<>();
         for (LogEntry dead : batch) {
             try {
                 Map<String, String> properties = copyProperties(dead, resend);
-                byte[] body = Objects.requireNonNullElseGet(bodies.get(dead.offset()), () -> body(dead, resend.edit()));
+                byte[] body = Objects.requireNonNullElseGet(
+                        bodies.get(dead.offset()), () -> body(dead, resend.edit(dead.offset())));
                 copies.add(new WaitingMessages.Routed(
                         target.route(selector, properties).id(),
                         MessageRows.create(dead.row().id(), dead.row().sentMs(), properties, body),
@@ -129,18 +147,27 @@ final class Resender {
     private static List<LogEntry> leadingLike(List<LogEntry> letters, JdbcTopic target, DeadLetterRules.Resend resend) {
         LogEntry first = letters.get(0);
         int count = 1;
-        for (long bytes = bytes(first); count < letters.size(); count++) {
+        for (long bytes = bytes(first, resend); count < letters.size(); count++) {
             LogEntry next = letters.get(count);
-            bytes += bytes(next);
-            if (bytes > BATCH_BYTES_MAX || source(next, resend) != null || !comesFrom(target, next)) {
+            bytes += bytes(next, resend);
+            if (bytes > BATCH_BYTES_MAX || source(next, resend) != null || !isLike(first, next, target, resend)) {
                 break;
             }
         }
         return letters.subList(0, count);
     }
 
-    private static long bytes(LogEntry dead) {
-        return dead.bodyBytes()
+    /** Returns whether the checks of the first dead letter's destination hold for the other one too. */
+    private static boolean isLike(LogEntry first, LogEntry other, JdbcTopic target, DeadLetterRules.Resend resend) {
+        return resend.resolution().topic() == null
+                ? comesFrom(target, other)
+                : Objects.equals(
+                        ResentProperties.originTopic(first::property), ResentProperties.originTopic(other::property));
+    }
+
+    private static long bytes(LogEntry dead, DeadLetterRules.Resend resend) {
+        byte[] edited = resend.edit(dead.offset()).body();
+        return (edited == null ? dead.bodyBytes() : edited.length)
                 + dead.row().all().entrySet().stream()
                         .mapToLong(property -> property.getKey().length()
                                 + (long) property.getValue().length())
@@ -154,6 +181,7 @@ final class Resender {
                 && (origin.isEmpty() || topic.parts().stream().anyMatch(part -> part.id() == origin.getAsInt()));
     }
 
+    /** @param copies one for each dead letter; none to discard them */
     private void store(
             List<LogEntry> letters,
             List<WaitingMessages.Routed> copies,
@@ -166,7 +194,7 @@ final class Resender {
             if (ofAll.isPresent()) {
                 results.accept(ofAll.get());
             } else {
-                store(letters.subList(i, i + 1), copies.subList(i, i + 1), resend, results);
+                store(letters.subList(i, i + 1), copies.isEmpty() ? copies : copies.subList(i, i + 1), resend, results);
             }
         }
     }
@@ -188,7 +216,7 @@ final class Resender {
             return Optional.empty();
         }
         boolean sends = added > 0 || !resend.skipsMarked();
-        if (sends) {
+        if (sends && !copies.isEmpty()) {
             context.parts().waiting().join(transaction, copies, "");
         }
         return Optional.of(result(sends));
@@ -211,7 +239,7 @@ final class Resender {
     }
 
     private static Map<String, String> copyProperties(LogEntry dead, DeadLetterRules.Resend resend) {
-        Map<String, String> properties = properties(dead, resend.edit());
+        Map<String, String> properties = properties(dead, resend.edit(dead.offset()));
         properties.put(PropertyNames.REDRIVEN_FROM, dead.offsetId());
         if (resend.isRetry()) {
             properties.put(PropertyNames.RETRY_GROUP, resend.group());
@@ -227,7 +255,8 @@ final class Resender {
         if (origin != null) {
             properties.put(PropertyNames.DEAD_LETTER_ORIGIN_MESSAGE_ID, origin);
         }
-        return MessageRows.create(dead.row().id(), dead.row().sentMs(), properties, body(dead, resend.edit()));
+        return MessageRows.create(
+                dead.row().id(), dead.row().sentMs(), properties, body(dead, resend.edit(dead.offset())));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.LeaseLostException;
+import io.ternmq.Retry;
 import io.ternmq.admin.common.FairPolicy;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
@@ -160,24 +161,41 @@ public final class DetachedLeases {
         return dueMs == lease.dueMs || dueMs + 1 == lease.dueMs ? lease.dueMs + 1 : dueMs;
     }
 
-    /** Schedules a redelivery, or dead-letters the message if it has no attempts left. */
-    public CompletableFuture<Id> retry(Id lease, Duration delay) {
+    /**
+     * Schedules a redelivery, or dead-letters the message if it has no attempts left.
+     *
+     * @param delay null for the classic delay after this attempt, which every group in a database has
+     * @param reason empty if unknown
+     */
+    public CompletableFuture<Id> retry(Id lease, @Nullable Duration delay, String reason) {
         return engine.topics().findGroup(lease.group).thenCompose(found -> {
             Group group = found.orElseThrow(DetachedLeases::lost);
             // A fair group's message may be a moved retry, whose row has its earlier attempts.
             CompletableFuture<Integer> attempts = group.attributes().containsKey(FairPolicy.HEADER)
                     ? read(lease, group).thenApply(StoredMessage::attempt)
                     : CompletableFuture.completedFuture(lease.attempt);
-            return attempts.thenCompose(attempt -> attempt < group.attempts()
-                    ? settle(lease, LateAcks.LateAck.nack(dueIn(delay, lease), lease.attempt), null)
-                    : extend(lease, DEAD_LETTERING).thenCompose(held -> deadLetter(held, group)));
+            return attempts.thenCompose(attempt -> {
+                if (attempt >= group.attempts()) {
+                    return deadLetter(lease, group, reason);
+                }
+                long dueMs = dueIn(delay == null ? Retry.classic().delayAfter(attempt) : delay, lease);
+                return settle(lease, LateAcks.LateAck.nack(dueMs, lease.attempt), null);
+            });
         });
     }
 
-    private CompletableFuture<Id> deadLetter(Id lease, Group group) {
-        return read(lease, group)
-                .thenCompose(message -> failed.deadLetter(message, group, ""))
-                .thenCompose(copy -> settle(lease, LateAcks.DEAD_LETTERED, copy));
+    /** @param reason empty if unknown */
+    public CompletableFuture<Id> deadLetter(Id lease, String reason) {
+        return engine.topics()
+                .findGroup(lease.group)
+                .thenCompose(found -> deadLetter(lease, found.orElseThrow(DetachedLeases::lost), reason));
+    }
+
+    private CompletableFuture<Id> deadLetter(Id lease, Group group, String reason) {
+        return extend(lease, DEAD_LETTERING)
+                .thenCompose(held -> read(held, group)
+                        .thenCompose(message -> failed.deadLetter(message, group, reason))
+                        .thenCompose(copy -> settle(held, LateAcks.DEAD_LETTERED, copy)));
     }
 
     private CompletableFuture<StoredMessage> read(Id lease, Group group) {

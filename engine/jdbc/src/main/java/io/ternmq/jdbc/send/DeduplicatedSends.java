@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -98,6 +99,27 @@ public final class DeduplicatedSends {
                 .thenApply(firsts -> IntStream.range(0, firsts.size())
                         .mapToObj(i -> firsts.get(i).receipt(topic.name(), messageIds.get(i)))
                         .toList());
+    }
+
+    /** Like {@link #append}, for one message. The listener learns before the result whether it was a duplicate. */
+    @SuppressWarnings("ReferenceEquality") // a duplicate may be an equal message
+    public CompletableFuture<SendReceipt> appendOne(
+            JdbcTopic topic,
+            Partition partition,
+            NewMessage message,
+            String messageId,
+            int routeSize,
+            Consumer<Boolean> listener) {
+        var send = new Append(
+                List.of(partition),
+                List.of(message),
+                List.of(topic.sentId(message.id())),
+                routeSize,
+                new CompletableFuture<>());
+        return appends.add(send, send.messages(), send.result()).thenApply(firsts -> {
+            listener.accept(firsts.get(0).justStored() != message);
+            return firsts.get(0).receipt(topic.name(), messageId);
+        });
     }
 
     private void store(List<Append> batch) {
@@ -183,7 +205,8 @@ public final class DeduplicatedSends {
                                 Objects.requireNonNull(partitions.get(message.part()))
                                         .id(),
                                 offset,
-                                Optional.empty()));
+                                Optional.empty(),
+                                message.message()));
             }
         });
         onStored.run();

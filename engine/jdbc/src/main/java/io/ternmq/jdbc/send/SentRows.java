@@ -3,6 +3,7 @@ package io.ternmq.jdbc.send;
 import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.SentId;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.protocol.send.JobOutcome;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Accesses the message ids in the deduplication windows. Immutable; runs on the thread that holds the connection. */
 public final class SentRows {
@@ -31,7 +33,15 @@ public final class SentRows {
      *
      * @param no the number of its partition
      */
-    record FirstSend(int no, long offset, Optional<String> handle) {
+    record FirstSend(
+            int no,
+            long offset,
+            Optional<String> handle,
+            @Nullable NewMessage justStored) {
+        FirstSend(int no, long offset, Optional<String> handle) {
+            this(no, offset, handle, null);
+        }
+
         SendReceipt receipt(String topic, String id) {
             return new SendReceipt(id, new Partition(topic, JdbcTopics.BROKER, no), offset, handle);
         }

@@ -1,26 +1,25 @@
 package io.ternmq.runtime.admin;
 
 import io.ternmq.DeadLetter;
+import io.ternmq.DeadLetterPlan;
 import io.ternmq.DeadLetterQueue;
+import io.ternmq.DeadLetterSelection;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.MessageHeader;
 import io.ternmq.MessageSelection;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.admin.DeadLetterAdmin;
-import io.ternmq.admin.JobAdmin;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageKeys;
-import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.common.DeadLetterTriage;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.OutgoingProperties;
-import java.time.Instant;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,15 +45,41 @@ record TranslatedDeadLetters(AdminCalls calls, Converters converters, String gro
 
     @Override
     public Stream<DeadLetter> browse(MessageSelection selection) {
-        MessageQuery.Filter filter = AdminValues.filter(selection);
-        Instant from = selection.from().orElse(Instant.MIN);
-        Instant to = selection.to().orElse(Instant.MAX);
-        return AdminCalls.<DeadLetter>paged(page -> calls.find(admin -> admin.deadLetters()
-                                .list(group, selection.isNewestFirst(), filter, page, Integer.MAX_VALUE)
-                                .map(letter -> letter(admin, letter)))
-                        .orElseGet(() -> new Page<>(List.of(), null)))
-                .filter(letter -> !letter.message().storedAt().isBefore(from)
-                        && letter.message().storedAt().isBefore(to));
+        return select(DeadLetterSelection.ALL.where(selection));
+    }
+
+    @Override
+    public Stream<DeadLetter> select(DeadLetterSelection selection) {
+        boolean isNewestFirst = selection.messages().isNewestFirst();
+        return AdminCalls.paged(page -> calls.find(admin -> DeadLetterTriage.list(
+                                admin.deadLetters(),
+                                group,
+                                selection(selection),
+                                isNewestFirst,
+                                page,
+                                Integer.MAX_VALUE)
+                        .map(letter -> letter(admin, letter)))
+                .orElseGet(() -> new Page<>(List.of(), null)));
+    }
+
+    private static DeadLetterAdmin.Selection selection(DeadLetterSelection selection) {
+        MessageSelection messages = selection.messages();
+        return new DeadLetterAdmin.Selection(
+                selection.error().orElse(null),
+                selection.topic().map(List::of).orElse(null),
+                messages.from().orElse(null),
+                messages.to().orElse(null),
+                AdminValues.filter(messages),
+                0,
+                false);
+    }
+
+    @Override
+    public DeadLetterPlan plan(DeadLetterSelection selection) {
+        DeadLetterTriage triage = calls.find(admin -> DeadLetterTriage.plan(
+                        admin.deadLetters(), group, null, selection(selection), null, count -> {}))
+                .orElseGet(() -> new DeadLetterTriage(group, DeadLetterAdmin.Selection.ALL, List.of(), List.of()));
+        return new TranslatedPlan(calls, triage);
     }
 
     @Override
@@ -138,58 +163,31 @@ record TranslatedDeadLetters(AdminCalls calls, Converters converters, String gro
 
     @Override
     public long retryAll() {
-        Map<String, Long> lastOffsets = new LinkedHashMap<>();
-        for (String broker : calls.read(ServerAdmin::shards)) {
-            calls.find(admin -> admin.shard(broker)
-                            .deadLetters()
-                            .list(group, true, MessageQuery.Filter.ALL, Page.Request.first(1), 0))
-                    .flatMap(page -> page.items().stream().findFirst())
-                    .ifPresent(
-                            newest -> lastOffsets.put(broker, newest.message().offset()));
+        DeadLetterPlan.Progress done = plan(DeadLetterSelection.ALL).retry(progress -> {});
+        if (done.failed() > 0) {
+            throw new InvalidRequestException("dead letters of '" + group + "': " + done.resolved()
+                    + " were retried and " + done.failed() + " were not, the first because "
+                    + done.failures().get(0).reason());
         }
-        RetryTally tally = new RetryTally();
-        lastOffsets.forEach((broker, last) -> {
-            var unused =
-                    calls.changeInSteps(admin -> retryUpTo(admin.shard(broker).deadLetters(), last, tally));
+        return done.resolved();
+    }
+
+    @Override
+    public void discard(String id) {
+        DeadLetterAdmin.Step step = calls.change(admin -> {
+            DeadLetterAdmin.DeadLetter letter = admin.deadLetters().get(group, id);
+            String broker = letter.message().broker();
+            return (broker == null ? admin : admin.shard(broker))
+                    .deadLetters()
+                    .resolveEach(
+                            group,
+                            DeadLetterAdmin.Resolution.of(DeadLetterAdmin.Action.DISCARD, null),
+                            new DeadLetterAdmin.Letters(
+                                    List.of(DeadLetterAdmin.Letter.of(letter, MessageAdmin.Edit.NONE)), false));
         });
-        if (tally.failed > 0) {
-            throw new InvalidRequestException("dead letters of '" + group + "': " + tally.retried + " were retried and "
-                    + tally.failed + " were not, the last because " + tally.problem);
-        }
-        return tally.retried;
-    }
-
-    /** Stops at an offset fixed beforehand, because a retried message may fail again and be appended meanwhile. */
-    private RetryTally retryUpTo(DeadLetterAdmin shard, long lastOffset, RetryTally tally) {
-        String cursor = "0";
-        while (cursor != null && Long.parseLong(cursor) <= lastOffset) {
-            var page = shard.read(group, Long.parseLong(cursor), true, DeadLetterAdmin.OFFSETS_MAX, 0);
-            List<Long> left = page.items().stream()
-                    .map(letter -> letter.message().offset())
-                    .filter(offset -> offset <= lastOffset)
-                    .toList();
-            while (!left.isEmpty()) {
-                List<JobAdmin.StepOutcome> outcomes = shard.retryAt(group, new DeadLetterAdmin.Batch(left));
-                outcomes.forEach(tally::add);
-                left = List.copyOf(left.subList(outcomes.size(), left.size()));
-            }
-            cursor = page.next();
-        }
-        return tally;
-    }
-
-    private static final class RetryTally {
-        private long retried;
-        private long failed;
-        private String problem = "";
-
-        void add(JobAdmin.StepOutcome outcome) {
-            if (outcome.problem() == null) {
-                retried++;
-            } else {
-                failed++;
-                problem = outcome.problem();
-            }
+        if (!step.failures().isEmpty()) {
+            throw new InvalidRequestException(
+                    "dead letter '" + id + "': " + step.failures().get(0).problem());
         }
     }
 

@@ -153,8 +153,8 @@ public final class EscapingEngine implements Engine {
                 engine.sendAlone(to, addressed(to, message)),
                 partition.topic(),
                 to.topic(),
-                (spelling, sent) ->
-                        new RawSendResult(spelling.shown(sent.receipt()), sent.offsetId(), sent.partitionNumber()));
+                (spelling, sent) -> new RawSendResult(
+                        spelling.shown(sent.receipt()), sent.offsetId(), sent.partitionNumber(), sent.isDuplicate()));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.ternmq.admin.DecodedRecord;
 import io.ternmq.admin.DecodedRecord.Outcome;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.Page;
+import io.ternmq.protocol.filter.JsonField;
 import io.ternmq.protocol.message.BinaryFields;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -15,6 +15,7 @@ import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
+import io.ternmq.protocol.filter.JsonField;
 import io.ternmq.protocol.message.KeyLookup;
 import java.time.Instant;
 import java.util.List;

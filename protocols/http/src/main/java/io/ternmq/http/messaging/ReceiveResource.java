@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** REST resource for receiving: messages are leased, then individually acknowledged, nacked or extended. */
 public final class ReceiveResource {
     private static final String LEASE = HttpCall.BASE + "/leases/{lease}";
+    private static final int REASON_CHARS_MAX = 300;
     private static final int COUNT_MAX = Profile.HTTP.leaseCountMax();
     private static final Duration WAIT_MAX = Duration.ofMillis(Profile.HTTP.waitMsMax());
     private static final Duration LEASE_MAX = Duration.ofMillis(Receive.LEASE_MS_MAX);
@@ -56,8 +57,10 @@ public final class ReceiveResource {
             "encoding",
             BodyText.Encoding.class,
             "The body encoding. By default text for text bodies, otherwise base64.");
-    private static final Parameter<Duration> DELAY =
-            Parameter.duration("delay", LEASE_MAX, "The delay before redelivery; none by default.");
+    private static final Parameter<Duration> DELAY = Parameter.duration(
+            "delay", LEASE_MAX, "The delay before redelivery; by default, the group's retry delay for this attempt.");
+    private static final Parameter<String> REASON =
+            Parameter.text("reason", "Why the message has failed. A dead letter keeps the start of it as its error.");
 
     private final HttpMessaging messaging;
     private final ShardNames shards;
@@ -87,11 +90,18 @@ public final class ReceiveResource {
                                 call -> settle(call, Settlement.ACKNOWLEDGED, done -> call.noContent())),
                 Operation.post(
                                 LEASE + "/give-back",
-                                "Gives a message back (nack). It is redelivered to the group, and dead-lettered once its "
-                                        + "retries are exhausted.")
-                        .with(DELAY)
+                                "Gives a message back (nack). It is redelivered to the group after a delay, or dead-lettered "
+                                        + "after its last attempt.")
+                        .with(DELAY, REASON)
                         .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.NOTHING, this::nack),
+                Operation.post(LEASE + "/dead-letter", "Dead-letters a message at once, without further attempts.")
+                        .with(REASON)
+                        .requires(RequiredRole.LOGIN)
+                        .responds(
+                                ResponseSchema.NOTHING,
+                                call -> settle(
+                                        call, new Settlement.DeadLettered(failure(call)), done -> call.noContent())),
                 Operation.post(LEASE + "/extend", "Extends a message's lease, counted from now.")
                         .with(LEASE_DURATION)
                         .requires(RequiredRole.LOGIN)
@@ -151,8 +161,18 @@ public final class ReceiveResource {
     }
 
     private void nack(HttpCall call) {
-        long delayMs = Math.max(1, call.get(DELAY, Duration.ZERO).toMillis());
-        settle(call, new Settlement.Retried(delayMs, 0), done -> call.noContent());
+        Duration delay = call.get(DELAY);
+        long delayMs = delay == null ? Settlement.Retried.GROUP_DELAY : Math.max(1, delay.toMillis());
+        var retried = new Settlement.Retried(delayMs, 0, Settlement.Retried.COUNTED_BY_QUEUE, failure(call));
+        settle(call, retried, done -> call.noContent());
+    }
+
+    /** Begins with the consumer's name, as the reports of the Java client do. */
+    private static String failure(HttpCall call) {
+        String reason = call.get(REASON, "");
+        String line = (member(call).clientId() + ": " + reason).replaceAll("\\p{Cc}", " ");
+        int end = line.offsetByCodePoints(0, Math.min(REASON_CHARS_MAX, line.codePointCount(0, line.length())));
+        return reason.isBlank() ? "" : line.substring(0, end);
     }
 
     private void extend(HttpCall call) {

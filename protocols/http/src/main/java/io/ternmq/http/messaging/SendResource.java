@@ -90,7 +90,8 @@ public final class SendResource {
             @Nullable Long offset,
             @Nullable String handle,
             @Nullable String broker,
-            @Nullable Integer partitionNumber) {
+            @Nullable Integer partitionNumber,
+            @Nullable Boolean duplicate) {
         static Receipt of(
                 String topic, Sent.Receipt stored, @Nullable String broker, @Nullable Integer partitionNumber) {
             String handle = stored.recallHandle();
@@ -101,7 +102,8 @@ public final class SendResource {
                     handle == null ? stored.offset() : null,
                     handle,
                     broker,
-                    partitionNumber);
+                    partitionNumber,
+                    stored.isDuplicate() ? true : null);
         }
     }
 

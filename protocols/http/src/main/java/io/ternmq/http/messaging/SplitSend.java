@@ -74,7 +74,12 @@ final class SplitSend {
         for (int i = 0; i < indexes.size(); i++) {
             Sent.Receipt stored = sent.receipts().get(i);
             receipts[indexes.get(i)] = new Sent.Receipt(
-                    stored.id(), stored.queueId(), stored.offset(), stored.recallHandle(), sent.brokerOf(stored));
+                    stored.id(),
+                    stored.queueId(),
+                    stored.offset(),
+                    stored.recallHandle(),
+                    sent.brokerOf(stored),
+                    stored.isDuplicate());
         }
         storedCount += indexes.size();
         proceed();

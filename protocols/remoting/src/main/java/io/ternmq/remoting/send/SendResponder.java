@@ -72,6 +72,9 @@ final class SendResponder implements ProduceCallback {
                 .field("recallHandle", stored.recallHandle(brokerName))
                 .field(StoredOffset.FIELD, stored.areContiguous() ? null : places(stored))
                 .field(StoredOffset.BROKERS_FIELD, otherBrokers(stored));
+        if (stored.count() == 1 && stored.isDuplicate(0)) {
+            response.field(StoredOffset.DUPLICATE_FIELD, "true");
+        }
         if (stored.uniqueKeyLength() > 0) {
             response.field("transactionId", stored.buffer(0), stored.uniqueKeyIndex(), stored.uniqueKeyLength());
         }

@@ -326,10 +326,17 @@ abstract class ConsoleScenarios {
             String badge = "document.querySelector('.menu a[href=\"#/dead-letters\"] .count')?.innerText ?? 'none'";
             await().atMost(Duration.ofSeconds(WAIT_S_MAX))
                     .until(() -> page.eval(badge).asText().equals("7"));
-            page.click("Retry all (7)");
+            page.sees("Unresolved, by error");
+            page.fill("Key", "order-88105");
+            page.sees("Retry all (1)");
+            page.click("Discard all");
+            page.click("Discard 1 message");
+            page.sees("1 of 1 resolved");
+            page.go(own.page("dead-letters"));
+            page.click("Retry all (6)");
             page.sees("Only mailer will receive the messages.");
-            page.click("Retry 7 messages");
-            page.sees("7 of 7 resolved");
+            page.click("Retry 6 messages");
+            page.sees("6 of 6 resolved");
             await().atMost(Duration.ofSeconds(WAIT_S_MAX))
                     .until(() -> page.eval(badge).asText().equals("none"));
             page.go(own.page("topics/mail?by=key&q=order-88103"));

@@ -1,5 +1,7 @@
 package io.ternmq.contract.model;
 
+import io.ternmq.DeadLetterSelection;
+import io.ternmq.DeadLetterPlan;
 import static io.ternmq.contract.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -36,10 +38,18 @@ final class DeadLetters extends Part {
                     .isSubsetOf(handles.keySet());
         });
         handles.keySet().removeIf(item -> !dead.contains(item) && run.model.state(item) != State.EXPIRED);
-        handles.forEach((item, handle) -> {
-            run.model.retry(item);
-            letters.retry(handle);
-        });
+        DeadLetterPlan plan = isExact && handles.size() % 2 == 1 ? letters.plan(DeadLetterSelection.ALL) : null;
+        if (plan != null && plan.count() == handles.size()) {
+            handles.keySet().forEach(run.model::retry);
+            assertThat(plan.retry(progress -> {}).resolved())
+                    .as("%s: retried dead letters", Rule.RESULTS_ARE_TRUE)
+                    .isEqualTo(plan.count());
+        } else {
+            handles.forEach((item, handle) -> {
+                run.model.retry(item);
+                letters.retry(handle);
+            });
+        }
         return handles.size();
     }
 }

@@ -41,6 +41,10 @@ class PulledTopicTest {
                     .isEqualTo(lines(browsed, 0, last.stored(), null));
             assertThat(pulled.byId(last.id()).map(MessageFormat::fields)).contains(MessageFormat.fields(last));
             assertThat(pulled.byId(last.offsetId()).map(MessageView::id)).contains(last.id());
+            var text = new TopicListing.Search(null, last.stored().plusSeconds(60), null, "der 1");
+            assertThat(lines(pulled, 0, text)).hasSize(3).isEqualTo(lines(browsed, 0, text));
+            var earlier = new TopicListing.Search(null, last.stored(), null, null);
+            assertThat(lines(pulled, 0, earlier)).hasSizeLessThan(12).isEqualTo(lines(browsed, 0, earlier));
             assertThat(pulled.isReadable()).isTrue();
 
             var missing = new PulledTopic(mq, "order");
@@ -50,8 +54,12 @@ class PulledTopicTest {
     }
 
     private static List<Map<String, Object>> lines(TopicListing listing, long offset, Instant from, String key) {
+        return lines(listing, offset, new TopicListing.Search(from, null, key, null));
+    }
+
+    private static List<Map<String, Object>> lines(TopicListing listing, long offset, TopicListing.Search search) {
         return listing.existingPartitions().stream()
-                .flatMap(partition -> listing.read(partition, offset, from, key, 2))
+                .flatMap(partition -> listing.read(partition, offset, search, 2))
                 .map(MessageFormat::fields)
                 .toList();
     }

@@ -110,7 +110,7 @@ class DeliveryAuthorizationTest {
         String lease = scene.take(scene.topic).path("lease").asText();
         var response = transport.connect(scene, scene.topic).get();
         scene.withdraw();
-        server.admin("POST", "/leases/" + lease + "/give-back", "");
+        server.admin("POST", "/leases/" + lease + "/give-back?delay=0s", "");
         return outcome(scene, response, scene.topic, 2);
     }
 

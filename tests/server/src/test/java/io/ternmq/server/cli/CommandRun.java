@@ -20,7 +20,7 @@ public final class CommandRun {
         return runWithInput("", arguments);
     }
 
-    int runWithInput(String input, String... arguments) {
+    public int runWithInput(String input, String... arguments) {
         return runWithInput(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), arguments);
     }
 

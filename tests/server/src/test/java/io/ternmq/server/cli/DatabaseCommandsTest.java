@@ -3,6 +3,8 @@ package io.ternmq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.Lease;
+import io.ternmq.Receiver;
 import io.ternmq.Retry;
 import io.ternmq.TernMQ;
 import io.ternmq.cli.terminal.ExitStatus;
@@ -66,6 +68,8 @@ class DatabaseCommandsTest {
         reschedulesAndCancelsDelayedMessages(tern);
         changesSettingsAndSchedules(tern);
         sendsWithAPriorityAndAnId(tern);
+        namesADuplicateAndStoresARepairedDeadLetter(tern, url);
+        searchesAndTraces(tern);
         sendsWithAnExpiry(tern);
         keepsBinaryFields(tern, url);
         replacesAndCancelsAKeyedJob(tern);
@@ -112,11 +116,61 @@ class DatabaseCommandsTest {
         tern.misuse("pub codes --expire-after 1s --expire-at 2999-01-01 --body x");
     }
 
+    static void namesADuplicateAndStoresARepairedDeadLetter(ServerCommands tern, String address) {
+        tern.succeed("topic create payments --partitions 1");
+        tern.succeed("topic set payments --deduplicate 1d");
+        tern.succeed("pub payments --id p1 --body EURO");
+        tern.succeed("pub payments --id p1 --body again");
+        assertThat(tern.out()).matches("not stored: p1 is a duplicate of the message in \\S+ at offset 0\n");
+        tern.succeed("pub payments --id p1 --body again --json");
+        assertThat(tern.out()).contains("\"duplicate\":true");
+        try (TernMQ mq = TernMQ.open(address);
+                Receiver receiver = mq.receiver("payer", "payments").open()) {
+            await().atMost(Duration.ofSeconds(30)).pollInSameThread().until(() -> {
+                receiver.receive(1, Duration.ofHours(1), Duration.ofMillis(200)).forEach(Lease::deadLetter);
+                return mq.admin().deadLetters("payer").unresolved() == 1;
+            });
+        }
+
+        tern.succeed("dlq export payer");
+        assertThat(tern.withInput(tern.out().replace("EURO", "EUR"), "pub", "payments", "--connect", address, "--json"))
+                .isZero();
+
+        tern.succeed("list payments --json");
+        assertThat(tern.bodies()).containsExactly("EURO", "EUR");
+        tern.succeed("dlq purge payer --yes");
+    }
+
+    static void searchesAndTraces(ServerCommands tern) {
+        tern.succeed("topic create searched --partitions 1");
+        tern.succeed("pub searched --id first --key k --body {\"customer\":{\"id\":42}}");
+        tern.succeed("pub searched --key k --body {\"customer\":{\"id\":420},\"note\":\"late\"}");
+        tern.succeed("list searched --field customer.id=42 --json");
+        assertThat(tern.json().text("id", "")).isEqualTo("first");
+        tern.succeed("list searched --text late --key k");
+        assertThat(tern.out().lines()).singleElement().asString().contains("420");
+        tern.succeed("list searched --to-time 2020-01-01");
+        assertThat(tern.out()).isEmpty();
+        tern.succeed("list searched --key k --to-time", "in 1h");
+        assertThat(tern.out().lines()).hasSize(2);
+        tern.misuse("list searched --field customer");
+        tern.misuse("list searched --id first --text late");
+
+        tern.succeed("sub searched --group searcher --from earliest --count 2 --wait 30");
+        await().atMost(Duration.ofSeconds(30)).pollInSameThread().untilAsserted(() -> {
+            tern.succeed("trace searched first");
+            assertThat(tern.out()).contains("\"id\":42").containsPattern("searcher +done");
+        });
+        tern.succeed("trace payments p1 --json");
+        assertThat(tern.out()).contains("\"group\":\"payer\"");
+        tern.fail("trace searched missing");
+    }
+
     static void sendsWithAPriorityAndAnId(ServerCommands tern) {
         tern.succeed("topic create urgent --queues 4 --type priority --deduplicate 10m");
         for (int i = 0; i < 2; i++) {
             tern.succeed("pub urgent --priority 2 --id order-42 --body hello");
-            assertThat(tern.out()).matches("sent order-42 to urgent/.*/2 at offset 0\n");
+            assertThat(tern.out()).matches((i == 0 ? "sent order-42 to" : "not stored: order-42 .* in") + " urgent/.*/2 at offset 0\n");
         }
         tern.succeed("list urgent --json");
         assertThat(tern.json().object("properties").text(PropertyNames.PRIORITY, ""))

@@ -27,9 +27,11 @@ import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.server.PatientClient;
 import io.ternmq.server.ServerFixture;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,7 +74,7 @@ class DlqCommandsTest {
     void listsAndShowsDeadLettersWithWhereTheyCameFrom() {
         makeDeadLetters("shown", "g-shown", 3);
         tern.succeed("dlq list");
-        assertThat(tern.out()).contains("GROUP", "DEAD LETTERS", "REDRIVEN", "LEFT", "g-shown");
+        assertThat(tern.out()).contains("GROUP", "DEAD LETTERS", "RESOLVED", "LEFT", "g-shown");
         tern.succeed("dlq list --json");
         assertThat(tern.out()).contains("{\"group\":\"g-shown\",\"deadLetters\":3,\"redriven\":0,\"left\":3}");
         tern.succeed("dlq show g-shown");
@@ -200,7 +202,7 @@ class DlqCommandsTest {
 
         tern.succeed("group delete g-lost");
         tern.fail("dlq retry g-lost --offset 1");
-        assertThat(tern.err()).contains("g-lost", "after 0 that were retried");
+        assertThat(tern.err()).contains("group: g-lost (expected: one that exists)");
         tern.succeed("dlq list --json");
         assertThat(tern.out()).contains("{\"group\":\"g-lost\",\"deadLetters\":2,\"redriven\":0,\"left\":2}");
     }
@@ -213,7 +215,7 @@ class DlqCommandsTest {
         tern.succeed("dlq show g-chosen --left --json");
         assertThat(tern.bodies()).containsExactly("m0", "m3");
         tern.succeed("dlq show g-chosen");
-        assertThat(tern.out().lines().filter(line -> line.endsWith("  redriven")))
+        assertThat(tern.out().lines().filter(line -> line.endsWith("  resolved")))
                 .hasSize(2);
         tern.succeed("dlq redrive g-chosen --all --json");
         assertThat(tern.json().number("redriven", -1)).isEqualTo(2);
@@ -246,6 +248,12 @@ class DlqCommandsTest {
     }
 
     @Test
+    void pubNamesADuplicateAndListAndTraceFindMessages() {
+        DatabaseCommandsTest.namesADuplicateAndStoresARepairedDeadLetter(tern, "tern://" + server.address());
+        DatabaseCommandsTest.searchesAndTraces(tern);
+    }
+
+    @Test
     void deadLetterOfADeletedTopicIsReportedAndKept() {
         makeDeadLetters("gone", "g-gone", 2);
         makeDeadLetters("stays", "g-gone", 1);
@@ -269,11 +277,80 @@ class DlqCommandsTest {
         assertThat(tern.err()).contains("purging the dead letters of group 'g-purged' needs a confirmation; add --yes");
         tern.succeed("dlq purge g-purged --yes --json");
         assertThat(tern.json().number("purged", -1)).isEqualTo(3);
-        tern.fail("dlq show g-purged");
-        assertThat(tern.err()).contains("group 'g-purged' has no dead letters");
+        tern.succeed("dlq show g-purged");
+        assertThat(tern.out()).isEmpty();
         makeDeadLetters("purged", "g-purged", 3);
         tern.succeed("dlq redrive g-purged --all --json");
         assertThat(tern.json().number("redriven", -1)).isEqualTo(3);
+    }
+
+    @Test
+    void aDryRunChangesNothingAndItsPlanLeavesLaterDeadLettersAlone() {
+        makeDeadLetters("planned", "g-planned", 2);
+        tern.succeed("dlq discard g-planned --all --dry-run");
+        assertThat(tern.out())
+                .containsPattern("2 +planned +\\(none reported\\)")
+                .contains("would discard 2 dead letters");
+        tern.succeed("dlq retry g-planned --offset 1 --dry-run");
+        assertThat(tern.out()).endsWith("would retry 1 dead letters of group g-planned\n");
+        tern.succeed("dlq purge g-planned --dry-run --json");
+        assertThat(tern.out()).contains("\"count\":2,\"left\":2");
+        String plan = " --plan " + tern.json().text("plan", "");
+        makeDeadLetters("planned", "g-planned", 1);
+
+        tern.misuse("dlq discard g-planned --all" + plan);
+        tern.succeed("dlq discard g-planned --all --yes" + plan);
+        assertThat(tern.out()).isEqualTo("discarded 2 dead letters of group g-planned (planned 2), 1 left\n");
+        tern.succeed("dlq purge g-planned --yes" + plan);
+        assertThat(tern.out()).isEqualTo("purged 2 dead letters of group g-planned\n");
+        tern.succeed("audit --json");
+        assertThat(tern.out()).contains("\"action\":\"dlq discard\",\"subject\":\"g-planned\"");
+
+        tern.succeed("topic delete %DLQ%g-planned");
+        makeDeadLetters("planned", "g-planned", 3);
+        tern.fail("dlq purge g-planned --yes" + plan);
+        assertThat(tern.err()).contains("older than a purge");
+    }
+
+    @Test
+    void aPurgeLeavesNoTopicOfADeletedGroup() {
+        makeDeadLetters("ended", "g-ended", 1);
+        tern.succeed("group delete g-ended");
+
+        tern.succeed("dlq purge g-ended --yes");
+
+        tern.fail("dlq show g-ended");
+        assertThat(tern.err()).contains("group 'g-ended' has no dead letters");
+    }
+
+    @Test
+    void aLineOfAnExportThatCannotBeSentIsNamedAndStopsNoOther() throws IOException {
+        List<String> ids = makeDeadLetters("filed", "g-filed", 4);
+        tern.succeed("dlq export g-filed");
+        List<String> lines = tern.out().lines().toList();
+        Path file = Files.write(
+                folder.resolve("filed.jsonl"),
+                List.of(
+                        lines.get(3).replace("\"tag\":\"\"", "\"tag\":\"mended\""),
+                        lines.get(2).replace("\"id\":\"" + ids.get(2), "\"id\":\"other"),
+                        lines.get(1).replace("\"offsetId\":\"", "\"offsetId\":\"0"),
+                        lines.get(0)));
+
+        tern.fail("dlq redrive g-filed --file " + file);
+        assertThat(tern.out()).isEqualTo("redrove 2 dead letters of group g-filed (filed 2), 2 left\n");
+        assertThat(tern.err())
+                .contains(
+                        "line 2: id: 'other' (expected: its own", ids.get(1) + "  not redriven: the group has no such");
+        tern.succeed("list filed --json");
+        assertThat(tern.jsonLines())
+                .filteredOn(line -> line.text("tag", "").equals("mended"))
+                .extracting(line -> line.text("body", ""))
+                .containsExactly("m3");
+
+        tern.fail("dlq redrive g-filed --file " + file);
+        assertThat(tern.err()).contains("skipped 2 dead letters that are resolved already");
+        tern.fail("dlq redrive g-filed --to nowhere --dry-run --file " + file);
+        assertThat(tern.err()).contains("topic 'nowhere' does not exist");
     }
 
     @Test
@@ -294,7 +371,8 @@ class DlqCommandsTest {
         assertThat(purgeWithAnswer("g-asked", "no\n")).isEqualTo(ExitStatus.FAILED);
         tern.succeed("dlq show g-asked");
         assertThat(purgeWithAnswer("g-asked", "yes\n")).isEqualTo(ExitStatus.OK);
-        tern.fail("dlq show g-asked");
+        tern.succeed("dlq show g-asked");
+        assertThat(tern.out()).isEmpty();
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.ternmq.node.admin.grant;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.DeadLetterAdmin;
+import io.ternmq.admin.DeadLetterAdmin.Resolution;
+import io.ternmq.admin.DeadLetterAdmin.Selection;
 import io.ternmq.admin.JobAdmin;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.TopicView;
@@ -16,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user who manages a group and may read its dead letters can retry and purge them. A redrive also needs the right to
+ * A user who manages a group and may read its dead letters can retry, discard and purge them. A redrive also needs the right to
  * send to the topic, because every group of that topic receives it.
  */
 final class DeadLetterGrants {
@@ -31,7 +33,13 @@ final class DeadLetterGrants {
             Map.entry("deadLetters.redriveAt", call -> resendAt(call, false)),
             Map.entry("deadLetters.startRetry", call -> start(call, true)),
             Map.entry("deadLetters.startRedrive", call -> start(call, false)),
+            Map.entry("deadLetters.count", DeadLetterGrants::count),
+            Map.entry("deadLetters.resolve", DeadLetterGrants::resolve),
+            Map.entry("deadLetters.resolveEach", DeadLetterGrants::resolveEach),
+            Map.entry("deadLetters.startResolve", DeadLetterGrants::startResolve),
+            Map.entry("deadLetters.spans", DeadLetterGrants::purge),
             Map.entry("deadLetters.purge", DeadLetterGrants::purge),
+            Map.entry("deadLetters.purgeWithin", DeadLetterGrants::purge),
             Map.entry("jobs.list", DeadLetterGrants::jobs),
             Map.entry("jobs.get", DeadLetterGrants::onJob),
             Map.entry("jobs.outcomes", DeadLetterGrants::onJob),
@@ -68,8 +76,84 @@ final class DeadLetterGrants {
         return call.asOwner().deadLetters().resendAt(managedGroup(call), scope(call, isRetry), call.argument(1));
     }
 
+    private static DeadLetterAdmin.Counts count(GrantedCall call) {
+        call.user().requireBrowse(Names.deadLetterTopic(call.subject()));
+        List<String> readable = readableTopics(call);
+        Selection selection = narrowed(call, readable);
+        Resolution intended = call.call().arguments().get(1) == null ? null : permitted(call, readable);
+        return call.asOwner().deadLetters().count(call.subject(), intended, selection, call.argument(3));
+    }
+
+    private static DeadLetterAdmin.Step resolve(GrantedCall call) {
+        List<String> readable = readableTopics(call);
+        Selection selection = narrowed(call, readable);
+        Resolution resolution = permitted(call, readable);
+        return call.asOwner()
+                .deadLetters()
+                .resolve(call.subject(), resolution, selection, call.argument(3), call.<Integer>argument(4));
+    }
+
+    /** The shard compares each dead letter's true origin with the permitted ones, so the caller's claim is harmless. */
+    private static DeadLetterAdmin.Step resolveEach(GrantedCall call) {
+        DeadLetterAdmin.Letters letters = call.argument(2);
+        List<String> origins = letters.items().stream()
+                .flatMap(letter -> Stream.ofNullable(letter.originTopic()))
+                .distinct()
+                .filter(call.user()::mayReceiveWithoutGroup)
+                .toList();
+        Resolution resolution = permitted(call, origins);
+        if (letters.items().stream().anyMatch(DeadLetterAdmin.Letter::isEdited)) {
+            call.requireSendRate();
+        }
+        return call.asOwner().deadLetters().resolveEach(call.subject(), resolution, letters);
+    }
+
+    private static JobAdmin.Job startResolve(GrantedCall call) {
+        List<String> readable = readableTopics(call);
+        Selection selection = narrowed(call, readable);
+        Resolution resolution = permitted(call, readable);
+        requireJobCapacity(call);
+        return call.asOwner()
+                .deadLetters()
+                .startResolve(call.subject(), resolution, selection, call.argument(3), call.argument(4));
+    }
+
+    /** Returns the selected topics that the user may read. A deleted topic is among them only if it is named. */
+    private static List<String> readableTopics(GrantedCall call) {
+        List<String> named = call.<Selection>argument(2).topics();
+        Stream<String> topics = named == null ? call.topics().stream().map(TopicView::name) : named.stream();
+        return topics.filter(call.user()::mayReceiveWithoutGroup).toList();
+    }
+
+    private static Selection narrowed(GrantedCall call, List<String> readable) {
+        Selection selection = call.argument(2);
+        return call.user().mayRead() ? selection : selection.inTopics(readable);
+    }
+
+    /** Checks the call's resolution, and limits it to those of the readable topics that the user's grants cover. */
+    private static Resolution permitted(GrantedCall call, List<String> readable) {
+        managedGroup(call);
+        Resolution resolution = call.argument(1);
+        String target = resolution.topic();
+        if (target != null) {
+            call.user().requireSend(target);
+        }
+        boolean sendsToOrigin = resolution.action() == DeadLetterAdmin.Action.REDRIVE && target == null;
+        return new Resolution(
+                resolution.action(),
+                target,
+                readable.stream()
+                        .filter(topic -> !sendsToOrigin || call.user().maySend(topic))
+                        .toList());
+    }
+
     private static JobAdmin.Job start(GrantedCall call, boolean isRetry) {
         String group = managedGroup(call);
+        requireJobCapacity(call);
+        return call.asOwner().deadLetters().startResend(group, scope(call, isRetry), call.argument(1));
+    }
+
+    private static void requireJobCapacity(GrantedCall call) {
         long running = jobs(call, call.asOwner().jobs().list())
                 .filter(job -> job.state() == JobAdmin.State.RUNNING && mayManage(call, job))
                 .count();
@@ -80,7 +164,6 @@ final class DeadLetterGrants {
                     "busy",
                     "jobs: " + running + " running in your groups, which is the limit; wait for one to finish");
         }
-        return call.asOwner().deadLetters().startResend(group, scope(call, isRetry), call.argument(1));
     }
 
     private static DeadLetterAdmin.Scope scope(GrantedCall call, boolean isRetry) {

@@ -175,6 +175,13 @@ public final class ShardCalls {
         return applyEverywhere(change).stream().map(Part::value).reduce(merge).orElseThrow();
     }
 
+    /** Like {@link #broadcast(Function, BinaryOperator)}, for some shards that each get arguments of their own. */
+    <T> Stream<T> broadcast(List<ShardHandle> targets, BiFunction<ShardHandle, AdminAreas, T> change) {
+        List<Part<T>> parts = each(targets, change);
+        requireApplied(parts);
+        return parts.stream().filter(Part::isSuccess).map(Part::value);
+    }
+
     void broadcast(Consumer<AdminAreas> change) {
         var unused = applyEverywhere(admin -> {
             change.accept(admin);

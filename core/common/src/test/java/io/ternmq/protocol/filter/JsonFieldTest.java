@@ -1,4 +1,4 @@
-package io.ternmq.http.api;
+package io.ternmq.protocol.filter;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package io.ternmq.http.api;
+package io.ternmq.protocol.filter;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -13,16 +13,17 @@ import org.jspecify.annotations.Nullable;
  * A condition on a JSON body, such as {@code customer.id=42}. The path passes through arrays, so that any element can
  * match. A number is compared as it is written, apart from trailing zeros in its fraction.
  */
-record JsonField(List<String> path, String value) {
+public record JsonField(List<String> path, String value) {
     private static final JsonFactory JSON = new JsonFactory();
     private static final Pattern ARRAY_INDEX = Pattern.compile("\\[[0-9*]*+]");
     private static final Pattern DECIMAL = Pattern.compile("-?[0-9]++\\.[0-9]++");
 
-    static JsonField parse(String condition) {
+    public static JsonField parse(String condition) {
         return parse("field", condition);
     }
 
-    private static JsonField parse(String parameter, String condition) {
+    /** @param parameter names the condition in an error */
+    public static JsonField parse(String parameter, String condition) {
         int equals = condition.indexOf('=');
         String names = condition.substring(0, Math.max(0, equals)).strip();
         if (ARRAY_INDEX.matcher(names).find()) {
@@ -40,18 +41,17 @@ record JsonField(List<String> path, String value) {
     }
 
     /** A key may be a single string or number, so a condition without a path is on the whole key. */
-    static JsonField parseForKey(String condition) {
+    public static JsonField parseForKey(String condition) {
         return condition.contains("=") ? parse("key-field", condition) : new JsonField(List.of(), condition.strip());
     }
 
     /** Returns a text that the engine can search for first, or null. JSON writers escape none of its characters. */
-    @Nullable
-    String plainText() {
+    public @Nullable String plainText() {
         return value.matches("[A-Za-z0-9_.@-]+") ? withoutTrailingZeros(value) : null;
     }
 
     /** A body that is not JSON does not match. */
-    boolean matches(byte[] body) {
+    public boolean matches(byte[] body) {
         try (JsonParser parser = JSON.createParser(body)) {
             return parser.nextToken() != null && matches(parser, 0);
         } catch (IOException notJson) {
