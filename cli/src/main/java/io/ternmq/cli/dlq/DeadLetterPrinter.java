@@ -1,6 +1,5 @@
 package io.ternmq.cli.dlq;
 
-import java.util.Iterator;
 import io.ternmq.admin.DeadLetterAdmin.DeadLetter;
 import io.ternmq.admin.DeadLetterAdmin.Selection;
 import io.ternmq.admin.MessageView;
@@ -15,6 +14,7 @@ import io.ternmq.client.json.JsonText;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

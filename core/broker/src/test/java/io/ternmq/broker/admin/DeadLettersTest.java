@@ -221,7 +221,8 @@ class DeadLettersTest {
                     .isEqualTo(counts[kind]);
             assertThat(resolve(Action.REDRIVE, "error " + kind)).isZero();
             left -= counts[kind];
-            assertThat(this.<List<Summary>>call(admin -> admin.deadLetters().summaries())).containsExactly(new Summary(GROUP, count, left));
+            assertThat(this.<List<Summary>>call(admin -> admin.deadLetters().summaries()))
+                    .containsExactly(new Summary(GROUP, count, left));
         }
 
         assertThat(messageCount("orders")).isEqualTo(counts[1]);

@@ -1,11 +1,11 @@
 package io.ternmq.contract.model;
 
-import io.ternmq.DeadLetterSelection;
-import io.ternmq.DeadLetterPlan;
 import static io.ternmq.contract.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.DeadLetterPlan;
 import io.ternmq.DeadLetterQueue;
+import io.ternmq.DeadLetterSelection;
 import io.ternmq.MessageSelection;
 import io.ternmq.contract.model.QueueModel.State;
 import java.util.LinkedHashMap;

@@ -170,7 +170,9 @@ class DatabaseCommandsTest {
         tern.succeed("topic create urgent --queues 4 --type priority --deduplicate 10m");
         for (int i = 0; i < 2; i++) {
             tern.succeed("pub urgent --priority 2 --id order-42 --body hello");
-            assertThat(tern.out()).matches((i == 0 ? "sent order-42 to" : "not stored: order-42 .* in") + " urgent/.*/2 at offset 0\n");
+            assertThat(tern.out())
+                    .matches((i == 0 ? "sent order-42 to" : "not stored: order-42 .* in")
+                            + " urgent/.*/2 at offset 0\n");
         }
         tern.succeed("list urgent --json");
         assertThat(tern.json().object("properties").text(PropertyNames.PRIORITY, ""))

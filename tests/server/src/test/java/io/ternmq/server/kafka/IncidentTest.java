@@ -85,7 +85,8 @@ class IncidentTest {
                         .toList()
                         .forEach(CompletableFuture::join);
             }
-            mq.consumer("billing").concurrency(64)
+            mq.consumer("billing")
+                    .concurrency(64)
                     .retry(Retry.every(Duration.ofMillis(1)).attempts(1))
                     .on("orders", order -> handle(order, handled))
                     .start();
@@ -113,7 +114,8 @@ class IncidentTest {
 
     private static void handle(ReceivedMessage order, Set<String> handled) throws IOException {
         if (order.text().endsWith("test")) {
-            throw brief(new IllegalStateException("no customer for " + order.text().replace(" test", "")));
+            throw brief(
+                    new IllegalStateException("no customer for " + order.text().replace(" test", "")));
         } else if (order.text().endsWith("EURO")) {
             throw brief(new IllegalArgumentException("unknown currency"));
         } else if (order.property("REDRIVEN_FROM").isEmpty()) {
