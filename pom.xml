@@ -94,6 +94,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <zookeeper.version>3.9.6</zookeeper.version>
     <picocli.version>4.7.7</picocli.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
     <aircompressor.version>2.0.3</aircompressor.version>

@@ -572,6 +572,15 @@ class ArchitectureTest {
             .whereLayer("storage")
             .mayNotAccessAnyLayer();
 
+    /** An application with a database queue has neither of these libraries. */
+    @ArchTest
+    static final ArchRule theDatabaseEngineAndItsDeliveryWindowNeedNoLibraryOfTheServer = noClasses()
+            .that()
+            .resideInAnyPackage("io.ternmq.jdbc..", "io.ternmq.protocol.window..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("org.agrona..", "io.netty..");
+
     @ArchTest
     static final ArchRule theLogKnowsNoNetwork = noClasses()
             .that()

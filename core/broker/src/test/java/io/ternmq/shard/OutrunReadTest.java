@@ -139,8 +139,10 @@ final class OutrunReadTest {
         public S begin(int bytesExpected, boolean onEventLoop) {
             onEventLoops.add(onEventLoop);
             if (onEventLoop) {
-                shard.send("filler", "x".repeat(1 << 20));
-                shard.work();
+                for (int mebibytes = 0; mebibytes < 3; mebibytes++) {
+                    shard.send("filler", "x".repeat(1 << 20));
+                    shard.work();
+                }
             }
             begun.answers++;
             return sink();

@@ -44,20 +44,26 @@ final class GroupConversion {
 
     /** Returns whether the coordinator can replace the member's assignment. */
     static boolean isPlainConsumer(String protocolType, ClassicMember member) {
-        if (!protocolType.equals(GroupState.CONSUMER) || member.supports(STREAMS_ASSIGNOR)) {
-            return false;
-        }
         try {
+            if (needsOwnAssignor(protocolType, member)) {
+                return false;
+            }
             var unused = ConsumerFormat.owned(member);
-            return !ConsumerFormat.hasUserData(member.share().assignment());
+            return true;
         } catch (GroupException unknownFormat) {
             return false;
         }
     }
 
+    private static boolean needsOwnAssignor(String protocolType, ClassicMember member) {
+        return !protocolType.equals(GroupState.CONSUMER)
+                || member.supports(STREAMS_ASSIGNOR)
+                || ConsumerFormat.hasUserData(member.share().assignment());
+    }
+
     /** Throws if the member depends on its own assignor, which the coordinator's would replace. */
     static void requirePlainConsumer(String protocolType, ClassicMember member) {
-        if (!isPlainConsumer(protocolType, member)) {
+        if (needsOwnAssignor(protocolType, member)) {
             throw new GroupException(
                     GroupError.INCONSISTENT_GROUP_PROTOCOL,
                     "protocols: "

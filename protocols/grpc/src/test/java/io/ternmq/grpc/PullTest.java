@@ -290,7 +290,7 @@ class PullTest {
         assertThat(pulled(pull(0).setMessageQueue(none)).code()).isEqualTo(Code.BAD_REQUEST);
         assertThat(pulled(pull(0).setMessageQueue(nowhere)).code()).isEqualTo(Code.TOPIC_NOT_FOUND);
         assertThat(pulled(pull(0).setMessageQueue(closed)).code()).isEqualTo(Code.FORBIDDEN);
-        assertThat(pulled(pull(0).setGroup(resource("closed"))).code()).isEqualTo(Code.FORBIDDEN);
+        assertThat(pulled(pull(0).setGroup(resource("closed"))).code()).isEqualTo(Code.MESSAGE_NOT_FOUND);
         assertThat(pulled(pull(0).setGroup(resource("a group"))).code()).isEqualTo(Code.ILLEGAL_CONSUMER_GROUP);
         // On a busy machine, such a deadline may pass before the response.
         await().pollDelay(Duration.ZERO)

@@ -176,9 +176,13 @@ class StatusCodesTest {
     }
 
     @Test
+    void aPausedGroupGetsNoMessageAndNoError() {
+        assertThat(received(receive().setGroup(resource("closed")))).isEqualTo(Code.MESSAGE_NOT_FOUND);
+    }
+
+    @Test
     void disallowedOperationsReturnForbidden() {
         assertThat(sent(message("x").setTopic(resource("readonly")))).isEqualTo(Code.FORBIDDEN);
-        assertThat(received(receive().setGroup(resource("closed")))).isEqualTo(Code.FORBIDDEN);
         assertThat(received(receive()
                         .setMessageQueue(receive().getMessageQueue().toBuilder().setTopic(resource("writeonly")))))
                 .isEqualTo(Code.FORBIDDEN);

@@ -2,14 +2,15 @@ package io.ternmq.protocol.window;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
-import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,8 +55,8 @@ final class FairReadAhead {
     private static final int SCAN_CREDIT_MAX = 8_192;
 
     private final ParkedKeys parked;
-    private final LongFunction<Backlog> newBacklog;
-    private final Long2ObjectHashMap<Backlog> backlogs = new Long2ObjectHashMap<>();
+    private final Function<Long, Backlog> newBacklog;
+    private final Map<Long, Backlog> backlogs = new HashMap<>();
 
     /** The backlogs that have messages in the window. */
     private final Set<Backlog> present = new LinkedHashSet<>();

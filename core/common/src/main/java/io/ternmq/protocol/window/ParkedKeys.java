@@ -2,9 +2,11 @@ package io.ternmq.protocol.window;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
@@ -12,7 +14,6 @@ import java.util.TreeSet;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
-import org.agrona.collections.Long2LongHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +45,6 @@ public final class ParkedKeys {
     /** The offset that stands for "none". */
     public static final long NONE = Long.MAX_VALUE;
 
-    private static final int ABSENT = -1;
     private static final int REFILL_MAX = 1_024;
 
     /** The free room is divided among at most this many keys. More of them take turns. */
@@ -59,7 +59,7 @@ public final class ParkedKeys {
     /** A key keeps its index as long as it can, so that a record needs to list only what has changed. */
     private final List<ParkedKey> ranges = new ArrayList<>();
 
-    private final Long2LongHashMap indexByKey = new Long2LongHashMap(ABSENT);
+    private final Map<Long, Integer> indexByKey = new HashMap<>();
 
     /** Only the key and the first offset of the elements of these two sets are up to date. */
     private final NavigableSet<ParkedKey> byOffset = new TreeSet<>(BY_OFFSET);
@@ -114,8 +114,8 @@ public final class ParkedKeys {
     }
 
     private @Nullable ParkedKey get(long key) {
-        int index = isEmpty() ? ABSENT : (int) indexByKey.get(key);
-        return index == ABSENT ? null : ranges.get(index);
+        Integer index = isEmpty() ? null : indexByKey.get(key);
+        return index == null ? null : ranges.get(index);
     }
 
     public boolean contains(DeliveryKeys keys, long offset) {
@@ -227,10 +227,10 @@ public final class ParkedKeys {
 
     /** Replaces what is parked of a key. */
     public void put(ParkedKey parked) {
-        int index = (int) indexByKey.get(parked.key());
-        if (index != ABSENT && parked.isEmpty()) {
+        Integer index = indexByKey.get(parked.key());
+        if (index != null && parked.isEmpty()) {
             remove(index);
-        } else if (index != ABSENT) {
+        } else if (index != null) {
             ParkedKey before = ranges.set(index, parked);
             messageCount += parked.count() - before.count();
             if (before.fromOffset() != parked.fromOffset()) {

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminOperation;
 import io.ternmq.admin.AlertRule;
+import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.admin.Grant;
+import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.NumberedOffset;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.protocol.codec.RecordCodec;
@@ -31,6 +34,19 @@ class AdminEncodingTest {
     private static final Map<Class<?>, Object> VALIDATED = Map.of(
             AlertRule.class, AlertRule.defaults().get(0),
             OffsetAdmin.Target.class, new OffsetAdmin.Target("orders", 1, null, null, 7L),
+            NumberedOffset.class, new NumberedOffset(4, 1187),
+            DeadLetterAdmin.Span.class, new DeadLetterAdmin.Span(3, 9, 1_700_000_000_000L, 2),
+            DeadLetterAdmin.Resolution.class,
+                    new DeadLetterAdmin.Resolution(DeadLetterAdmin.Action.REDRIVE, "repaired", List.of("orders")),
+            DeadLetterAdmin.Selection.class,
+                    new DeadLetterAdmin.Selection(
+                            "timed out",
+                            List.of("orders"),
+                            Instant.EPOCH,
+                            Instant.ofEpochMilli(7),
+                            MessageQuery.Filter.ALL,
+                            5,
+                            true),
             Grant.class, Grant.parse("topic:orders*=send,receive"));
 
     @TestFactory

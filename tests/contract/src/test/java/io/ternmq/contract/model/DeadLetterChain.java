@@ -6,7 +6,9 @@ import static io.ternmq.contract.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.DeadLetter;
+import io.ternmq.DeadLetterPlan;
 import io.ternmq.DeadLetterQueue;
+import io.ternmq.DeadLetterSelection;
 import io.ternmq.Filter;
 import io.ternmq.Lease;
 import io.ternmq.Message;
@@ -44,6 +46,8 @@ final class DeadLetterChain extends Part {
         RETRY,
         RETRY_ALL,
         REDRIVE,
+        DISCARD,
+        TRIAGE,
         PURGE
     }
 
@@ -125,6 +129,8 @@ final class DeadLetterChain extends Part {
             case RETRY -> failed.ifPresent(group -> resend(group, true));
             case RETRY_ALL -> failed.ifPresent(this::retryAll);
             case REDRIVE -> failed.ifPresent(group -> resend(group, false));
+            case DISCARD -> failed.ifPresent(this::discard);
+            case TRIAGE -> failed.ifPresent(this::triage);
             case PURGE -> purge(pick(groups));
         }
     }
@@ -317,6 +323,40 @@ final class DeadLetterChain extends Part {
             group.pending.add(after);
         }
         group.unresolved.remove(before);
+        unresolved(group);
+    }
+
+    private void discard(Group group) {
+        DeadLetter letter = pick(unresolved(group));
+        letters(group).discard(letter.handle());
+        group.unresolved.remove(content(letter.message()));
+        unresolved(group);
+    }
+
+    /** Resolves the dead letters whose bodies contain that of one. */
+    private void triage(Group group) {
+        String text = pick(group.unresolved).body();
+        List<Content> chosen = group.unresolved.stream()
+                .filter(each -> each.body().contains(text))
+                .toList();
+        DeadLetterSelection selection = DeadLetterSelection.ALL.topic(topic).where(MessageSelection.ALL.text(text));
+        assertThat(letters(group).select(selection).filter(letter -> !letter.resolved()))
+                .map(letter -> content(letter.message()))
+                .containsExactlyInAnyOrderElementsOf(chosen);
+        DeadLetterPlan plan = letters(group).plan(selection);
+        assertThat(plan.causes().stream().mapToLong(DeadLetterPlan.Cause::count).sum())
+                .isEqualTo(chosen.size());
+        int action = random.nextInt(3);
+        DeadLetterPlan.Progress done = switch (action) {
+            case 0 -> plan.discard(progress -> {});
+            case 1 -> plan.redrive(progress -> {});
+            default -> plan.redriveTo(topic, progress -> {});
+        };
+        assertThat(done.resolved()).as("resolved in %s", group.name).isEqualTo(chosen.size());
+        group.unresolved.removeAll(chosen);
+        if (action > 0) {
+            chosen.forEach(this::published);
+        }
         unresolved(group);
     }
 

@@ -59,7 +59,7 @@ enum Row {
     BROADCAST(Kind.GROUP),
     MQTT_SESSION(Kind.GROUP),
     REQUEST_REPLY(Kind.GROUP),
-    DEAD_LETTER_CHAIN(Kind.GROUP),
+    DEAD_LETTER_CHAIN(Kind.GROUP, Feature.RESOLVED_PAGES),
     /** Reads, resets, purges, lookups and schedules. */
     LOG_CALLS(Kind.GROUP, Feature.TIMED_PAUSE),
 
