@@ -9,8 +9,8 @@
 #
 # docs/operate/deploy.md has the details.
 
-# Any image with bash and a Java runtime, 17 or newer: --build-arg JAVA_IMAGE=…
-ARG JAVA_IMAGE=eclipse-temurin:21-jre
+# Any image with bash and a Java runtime, 25 or newer: --build-arg JAVA_IMAGE=…
+ARG JAVA_IMAGE=eclipse-temurin:25-jre
 FROM ${JAVA_IMAGE}
 
 COPY server/target/dist /opt/ternmq

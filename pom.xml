@@ -75,70 +75,70 @@
     <tests.shared>${session.request.selectedProjects.empty}</tests.shared>
     <!-- The output of each test class is in target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- What the product is made of -->
-    <netty.version>4.2.18.Final</netty.version>
-    <agrona.version>2.6.0</agrona.version>
-    <jackson.version>2.22.4</jackson.version>
-    <grpc.version>1.85.1</grpc.version>
-    <protobuf.version>3.25.9</protobuf.version>
-    <rocketmq-proto.version>2.1.2</rocketmq-proto.version>
-    <vertx.version>5.2.3</vertx.version>
-    <micrometer.version>1.18.0</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <agrona.version>2.7.2</agrona.version>
+    <jackson.version>2.23.1</jackson.version>
+    <grpc.version>1.86.0</grpc.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <rocketmq-proto.version>2.2.0</rocketmq-proto.version>
+    <vertx.version>5.2.4</vertx.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- What Micrometer is built with. -->
     <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <zookeeper.version>3.9.6</zookeeper.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <aircompressor.version>2.0.3</aircompressor.version>
-    <lz4.version>1.14.1</lz4.version>
-    <zstd.version>1.6.0-1</zstd.version>
+    <lz4.version>1.17.1</lz4.version>
+    <zstd.version>1.6.0-3</zstd.version>
     <jspecify.version>1.0.1</jspecify.version>
     <spring.version>6.2.19</spring.version>
     <!-- The starter is built with the older line, and with what moved in the newer one. -->
     <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
     <spring-modulith.version>1.4.13</spring-modulith.version>
     <spring-cloud-stream.version>4.3.1</spring-cloud-stream.version>
     <micrometer-tracing.version>1.5.12</micrometer-tracing.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>
-    <kotlin.version>1.9.25</kotlin.version>
-    <kotlinx-coroutines.version>1.8.1</kotlinx-coroutines.version>
-    <jackson-3.version>3.1.8</jackson-3.version>
+    <kotlin.version>2.5.0</kotlin.version>
+    <kotlinx-coroutines.version>1.11.0</kotlinx-coroutines.version>
+    <jackson-3.version>3.3.1</jackson-3.version>
 
     <!-- What tests and benches use -->
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <jqwik.version>1.10.1</jqwik.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <kafka.version>4.4.0</kafka.version>
     <rocketmq4.version>4.9.3</rocketmq4.version>
     <rocketmq-grpc-client.version>5.2.2</rocketmq-grpc-client.version>
-    <rocketmq5.version>5.5.0</rocketmq5.version>
-    <rocketmq-spring.version>2.3.5</rocketmq-spring.version>
+    <rocketmq5.version>5.5.1</rocketmq5.version>
+    <rocketmq-spring.version>2.3.6</rocketmq-spring.version>
     <postgresql.version>42.7.15</postgresql.version>
     <mariadb.version>4.0.0</mariadb.version>
     <db-scheduler.version>16.12.0</db-scheduler.version>
-    <flyway.version>11.14.1</flyway.version>
-    <liquibase.version>4.33.0</liquibase.version>
+    <flyway.version>13.15.0</flyway.version>
+    <liquibase.version>5.0.5</liquibase.version>
     <hikari.version>7.1.0</hikari.version>
     <mysql.version>26.10.0</mysql.version>
 
-    <!-- What checks the code. Error Prone 2.42.0 is the last that runs on JDK 17. -->
-    <errorprone.version>2.42.0</errorprone.version>
+    <!-- What checks the code. -->
+    <errorprone.version>2.54.0</errorprone.version>
     <jacoco.version>0.8.16</jacoco.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <!-- Agrona and Netty reach into these two packages for cheap access to memory. -->
@@ -150,9 +150,8 @@
     <jvm.pages></jvm.pages>
     <!-- The tests' temporary directory; filled by .ci/run where it can be in memory. -->
     <jvm.tmpdir></jvm.tmpdir>
-    <!-- What only newer JDKs know; filled by the profile newer-jdk. -->
-    <jvm.newer></jvm.newer>
-    <lint.newer></lint.newer>
+    <!-- Java warns about what Agrona, Netty and Jazzer still do. -->
+    <jvm.unsafe>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</jvm.unsafe>
     <!-- Error Prone's options for main code, and a regular expression for the paths that it skips; filled by .ci/lint. -->
     <lint.checks></lint.checks>
     <lint.excluded>none</lint.excluded>
@@ -384,7 +383,7 @@
       <dependency>
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
-        <version>10.10</version>
+        <version>10.11.2</version>
       </dependency>
       <dependency>
         <groupId>org.apache.avro</groupId>
@@ -406,7 +405,7 @@
       <dependency>
         <groupId>com.google.re2j</groupId>
         <artifactId>re2j</artifactId>
-        <version>1.8</version>
+        <version>1.9</version>
       </dependency>
       <dependency>
         <groupId>org.agrona</groupId>
@@ -548,16 +547,16 @@
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.9.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-javadoc-plugin</artifactId>
@@ -591,7 +590,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>the-tools-are-new-enough</id>
@@ -602,11 +601,11 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>TernMQ is built with a JDK 17 or newer: set JAVA_HOME to one.</message>
+                  <version>[25,)</version>
+                  <message>TernMQ is built with a JDK 25 or newer: set JAVA_HOME to one.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
               </rules>
             </configuration>
@@ -620,7 +619,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes>
@@ -641,11 +640,11 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- As for the server itself: Netty encrypts a key at every start, and the usual 10,000 rounds take a third of a second. -->
           <!-- Jazzer extends the boot class path, which makes a JVM with class data sharing print a warning into Surefire's channel. -->
-          <argLine>${jvm.heap} -XX:-PrintWarnings -XX:MetaspaceSize=128m ${jvm.pages} ${jvm.tmpdir} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dkeystore.pkcs12.keyPbeIterationCount=1 -Djdk.attach.allowAttachSelf=true -Djazzer.hooks=${fuzz.hooks} -Dternmq.quick=${quick} ${jvm.opens} ${jvm.newer} @{jvm.coverage}</argLine>
+          <argLine>${jvm.heap} -XX:-PrintWarnings -XX:MetaspaceSize=128m ${jvm.pages} ${jvm.tmpdir} -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dkeystore.pkcs12.keyPbeIterationCount=1 -Djdk.attach.allowAttachSelf=true -Djazzer.hooks=${fuzz.hooks} -Dternmq.quick=${quick} ${jvm.opens} ${jvm.unsafe} @{jvm.coverage}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <!-- The quick build prints one summary for each module, and none for each class. -->
           <statelessTestsetInfoReporter>
@@ -684,7 +683,7 @@
         <plugins>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <id>sources</id>
@@ -732,7 +731,8 @@
               <failOnWarning>true</failOnWarning>
               <compilerArgs>
                 <!-- processing: Error Prone runs as a plugin, no annotation is claimed. serial: nothing is serialized here. -->
-                <arg>-Xlint:all,-processing,-serial${lint.newer}</arg>
+                <!-- this-escape flags constructors of classes that are not final; the style asks for final ones anyway. -->
+                <arg>-Xlint:all,-processing,-serial,-this-escape</arg>
                 <!-- Broken Javadoc is an error wherever it stands. -->
                 <arg>-Xdoclint:html,syntax,reference</arg>
                 <arg>-XDcompilePolicy=simple</arg>
@@ -758,7 +758,7 @@
                 <id>default-testCompile</id>
                 <configuration>
                   <compilerArgs>
-                    <arg>-Xlint:all,-processing,-serial${lint.newer}</arg>
+                    <arg>-Xlint:all,-processing,-serial,-this-escape</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>-XDshould-stop.ifError=FLOW</arg>
                     <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepOpt:NullAway:AnnotatedPackages=io.ternmq -Xep:MissingSummary:OFF -XepExcludedPaths:${lint.excluded}</arg>
@@ -899,18 +899,6 @@
       </activation>
       <properties>
         <fuzz.hooks>true</fuzz.hooks>
-      </properties>
-    </profile>
-    <profile>
-      <!-- JDK 24 warns about what Agrona, Netty and Jazzer still do. -->
-      <id>newer-jdk</id>
-      <activation>
-        <jdk>[24,)</jdk>
-      </activation>
-      <properties>
-        <jvm.newer>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</jvm.newer>
-        <!-- this-escape flags constructors of classes that are not final; the style asks for final ones anyway. -->
-        <lint.newer>,-this-escape</lint.newer>
       </properties>
     </profile>
   </profiles>

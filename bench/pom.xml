@@ -119,7 +119,7 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
-      <version>4.3.1</version>
+      <version>4.4.0</version>
       <exclusions>
         <exclusion>
           <!-- The events benchmark takes the codecs from Kafka's own libraries. -->

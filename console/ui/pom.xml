@@ -15,7 +15,7 @@
 
   <properties>
     <skipTests>${tests.shared}</skipTests>
-    <vue.version>3.5.26</vue.version>
+    <vue.version>3.5.48</vue.version>
     <uplot.version>1.6.30</uplot.version>
   </properties>
 

@@ -15,7 +15,7 @@
 
   <properties>
     <skipTests>${tests.shared}</skipTests>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
   </properties>
 
   <dependencies>

@@ -55,7 +55,7 @@
     <dependency>
       <groupId>com.icegreen</groupId>
       <artifactId>greenmail</artifactId>
-      <version>2.1.15</version>
+      <version>2.1.19</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -54,13 +54,13 @@
       <!-- ZooKeeper's server needs this and the next. -->
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
-      <version>4.2.22</version>
+      <version>4.2.40</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
-      <version>1.1.10.5</version>
+      <version>1.1.10.13</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -143,7 +143,7 @@
                 <artifactItem>
                   <groupId>org.openapitools</groupId>
                   <artifactId>openapi-generator-cli</artifactId>
-                  <version>7.27.0</version>
+                  <version>7.29.0</version>
                 </artifactItem>
                 <artifactItem>
                   <groupId>jakarta.annotation</groupId>

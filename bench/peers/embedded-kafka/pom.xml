@@ -9,7 +9,7 @@
   <packaging>pom</packaging>
 
   <properties>
-    <embedded-kafka.version>4.2.0</embedded-kafka.version>
+    <embedded-kafka.version>4.2.1</embedded-kafka.version>
     <lib>${project.build.directory}/lib</lib>
   </properties>
 

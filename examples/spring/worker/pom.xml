@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.2.0</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
 
@@ -16,6 +16,7 @@
   <description>Consumes orders in a separate process.</description>
 
   <properties>
+    <java.version>25</java.version>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
@@ -56,7 +57,7 @@
         <!-- The source is formatted with the examples; this only lets 'mvn spotless:apply' pass through here. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
       </plugin>
     </plugins>
   </build>

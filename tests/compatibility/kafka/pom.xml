@@ -13,7 +13,7 @@
   <description>Kafka's clients, tools and frameworks against real server processes. Tests only.</description>
 
   <properties>
-    <kafka-connect.version>4.3.1</kafka-connect.version>
+    <kafka-connect.version>4.4.0</kafka-connect.version>
   </properties>
 
   <dependencies>

@@ -26,18 +26,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <!-- Where a newer JDK is installed, the server runs on that; the other modules' servers run on the build's own. -->
-            <ternmq.server.newest-jdk>true</ternmq.server.newest-jdk>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -17,6 +17,7 @@
   <description>Runs the scenarios on Spring Boot 3. Tests only.</description>
 
   <properties>
+    <java.version>25</java.version>
     <!-- Only the soak runs the tests of this module. -->
     <excludedGroups>any(),none()</excludedGroups>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -287,7 +288,7 @@
         <!-- There is no source here; this only lets 'mvn spotless:apply' pass through. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
       </plugin>
     </plugins>
   </build>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.2.0</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
 
@@ -17,6 +17,7 @@
   <description>Runs the scenarios on Spring Boot 4. Tests only.</description>
 
   <properties>
+    <java.version>25</java.version>
     <excludedGroups>soak</excludedGroups>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <maven.install.skip>true</maven.install.skip>
@@ -48,7 +49,7 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-stream</artifactId>
-      <version>5.1.0</version>
+      <version>5.1.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -137,7 +138,7 @@
       <!-- The newest that is published: there is none yet of the Spring Framework that this Boot has. -->
       <groupId>org.springframework</groupId>
       <artifactId>spring-core-test</artifactId>
-      <version>7.0.11</version>
+      <version>7.1.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -311,7 +312,7 @@
         <!-- There is no source here; this only lets 'mvn spotless:apply' pass through. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
       </plugin>
     </plugins>
   </build>

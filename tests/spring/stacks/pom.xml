@@ -17,11 +17,14 @@
   <description>Runs the outbox and the idempotent consumer on common data access stacks. Tests only.</description>
 
   <properties>
+    <java.version>25</java.version>
     <!-- Only the soak runs the tests of this module. -->
     <excludedGroups>any(),none()</excludedGroups>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- The Kotlin of Spring Boot 3 does not run on Java 25. -->
+    <kotlin.version>2.5.0</kotlin.version>
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
     <jvm.pages></jvm.pages>
     <jvm.tmpdir></jvm.tmpdir>
@@ -81,13 +84,13 @@
     <dependency>
       <groupId>com.baomidou</groupId>
       <artifactId>mybatis-plus-spring-boot3-starter</artifactId>
-      <version>3.5.12</version>
+      <version>3.5.19</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.baomidou</groupId>
       <artifactId>dynamic-datasource-spring</artifactId>
-      <version>4.3.1</version>
+      <version>4.6.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -104,25 +107,25 @@
     <dependency>
       <groupId>org.jdbi</groupId>
       <artifactId>jdbi3-core</artifactId>
-      <version>3.49.5</version>
+      <version>3.56.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.agroal</groupId>
       <artifactId>agroal-pool</artifactId>
-      <version>2.8</version>
+      <version>3.3</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.agroal</groupId>
       <artifactId>agroal-narayana</artifactId>
-      <version>2.8</version>
+      <version>3.3</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.jboss.narayana.jta</groupId>
       <artifactId>narayana-jta</artifactId>
-      <version>7.2.2.Final</version>
+      <version>7.3.4.Final</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -181,10 +184,6 @@
             <id>test-compile</id>
             <phase>process-test-sources</phase>
             <configuration>
-              <args>
-                <!-- MyBatis-Plus is built with a newer Kotlin than Spring Boot 3 has. -->
-                <arg>-Xskip-metadata-version-check</arg>
-              </args>
               <sourceDirs>
                 <sourceDir>src/test/kotlin</sourceDir>
                 <sourceDir>src/test/java</sourceDir>
@@ -230,7 +229,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <palantirJavaFormat>

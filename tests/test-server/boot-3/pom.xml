@@ -17,6 +17,7 @@
   <description>Runs the test server with the library versions of Spring Boot 3. Tests only.</description>
 
   <properties>
+    <java.version>25</java.version>
     <!-- Only the soak runs the tests of this module. -->
     <excludedGroups>any(),none()</excludedGroups>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -101,7 +102,7 @@
         <!-- The source is formatted with the root; this only lets 'mvn spotless:apply' pass through. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
       </plugin>
     </plugins>
   </build>

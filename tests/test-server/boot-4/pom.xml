@@ -6,7 +6,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.2.0</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
 
@@ -17,6 +17,7 @@
   <description>Runs the test server with the library versions of Spring Boot 4. Tests only.</description>
 
   <properties>
+    <java.version>25</java.version>
     <excludedGroups>soak</excludedGroups>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <maven.install.skip>true</maven.install.skip>
@@ -100,7 +101,7 @@
         <!-- The source is formatted with the root; this only lets 'mvn spotless:apply' pass through. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
       </plugin>
     </plugins>
   </build>

@@ -5,7 +5,6 @@ set -eux -o pipefail
 cd /tmp
 if [ "$1" = --check ]; then
     command -v java adduser setpriv deb-systemd-helper
-    dpkg-query -S "$(readlink -f /usr/bin/java)"
     [ ! -e /var/lib/ternmq ] && [ ! -e /etc/ternmq ]
     exit
 fi
@@ -66,6 +65,10 @@ dpkg-deb -R ternmq.deb newer
 sed -i 's/^Version: .*/&+1/' newer/DEBIAN/control
 dpkg-deb -Znone -b newer newer.deb
 rm $enabled
+echo 'JAVA_HOME=/nowhere' >>/etc/ternmq/environment
+sh newer/DEBIAN/preinst upgrade 2>refusal && exit 1
+grep 'expected: 25 or newer' refusal
+sed -i '/nowhere/d' /etc/ternmq/environment
 old_pid=$(cat server.pid)
 dpkg -i newer.deb
 [ ! -e "/proc/$old_pid" ]

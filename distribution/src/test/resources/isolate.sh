@@ -17,5 +17,5 @@ cp -a /dev/{null,zero,random,urandom,fd} "$root/dev"
 cp "$2" "$root/tmp/ternmq.deb"
 cp "$(dirname "$0")/deb-life-cycle.sh" "$root/tmp"
 ip link set lo up
-exec chroot "$root" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin README_PUB="${README_PUB:-}" README_SUB="${README_SUB:-}" \
+exec chroot "$root" env -i PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin README_PUB="${README_PUB:-}" README_SUB="${README_SUB:-}" \
     bash /tmp/deb-life-cycle.sh "$3"

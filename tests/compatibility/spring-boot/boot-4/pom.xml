@@ -6,7 +6,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.2.0</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
 
@@ -17,6 +17,7 @@
   <description>An application on Spring Boot 4 that the module above runs. For tests only.</description>
 
   <properties>
+    <java.version>25</java.version>
     <!-- Nobody depends on it but the tests beside it. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -60,7 +61,7 @@
         <!-- The source is formatted with the module above; this only lets 'mvn spotless:apply' pass through here. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
       </plugin>
     </plugins>
   </build>

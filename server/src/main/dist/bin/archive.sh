@@ -83,7 +83,7 @@ rehearse() { # role, work folder
     rm -f "$work/$role.jsa" # it may be truncated, which would crash every later start
 }
 
-# A static archive, because Java 17 puts neither picocli's classes nor generated ones into a dynamic one.
+# A static archive, because a dynamic one would lack picocli's classes and generated ones.
 archive_commands() { # work folder, the server's address
     local classes=$1/command.classes
     main_class=Rehearsal run_as command -XX:DumpLoadedClassList="$classes" "$2" &

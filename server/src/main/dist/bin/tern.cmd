@@ -7,21 +7,19 @@ set "TERN_JAVA=java.exe"
 if not defined JAVA_HOME goto find_version
 set "TERN_JAVA=%JAVA_HOME:"=%\bin\java.exe"
 if exist "%TERN_JAVA%" goto find_version
-echo tern: JAVA_HOME is "%JAVA_HOME:"=%", but there is no bin\java.exe in it. Set it to a JDK 17 or newer. 1>&2
+echo tern: JAVA_HOME is "%JAVA_HOME:"=%", but there is no bin\java.exe in it. Set it to a JDK 25 or newer. 1>&2
 exit /b 1
 
 :find_version
-rem The first line is like 'openjdk 17.0.15 2025-04-15'. Java 8 prints none.
+rem The first line is like 'openjdk 25.0.3 2026-04-21'. Java 8 prints none.
 set "TERN_FEATURE="
 for /f "tokens=2 delims=.- " %%v in ('call "%TERN_JAVA%" --version 2^>nul') do if not defined TERN_FEATURE set "TERN_FEATURE=%%v"
 if not defined TERN_FEATURE set "TERN_FEATURE=0"
-if %TERN_FEATURE% geq 17 goto choose_options
-echo tern: "%TERN_JAVA%" is missing or older than 17. Install a JDK 17 or newer, or set JAVA_HOME to one. 1>&2
+if %TERN_FEATURE% geq 25 goto choose_options
+echo tern: "%TERN_JAVA%" is missing or older than 25. Install a JDK 25 or newer, or set JAVA_HOME to one. 1>&2
 exit /b 1
 
 :choose_options
-set "TERN_NEWER="
-if %TERN_FEATURE% geq 24 set "TERN_NEWER=--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED"
 if not defined TERN_DRIVERS set "TERN_DRIVERS=%TERN_ROOT%\drivers"
 if "%~1"=="prepare" exit /b 0
 set "TERN_ROLE=command"
@@ -59,7 +57,7 @@ setlocal EnableDelayedExpansion
 set "TERN_SHELL_LINE=!CMDCMDLINE!"
 setlocal DisableDelayedExpansion
 rem The '\.' keeps a trailing backslash from escaping the quote.
-"%TERN_JAVA%" "@%TERN_ROOT%\bin\jvm\common.options" %TERN_NEWER% %TERN_OPTIONS% %TERN_ADAPTED% "-Dtern.drivers=%TERN_DRIVERS%\." %TERN_JAVA_OPTS% -cp "%TERN_ROOT%\lib\*;%TERN_DRIVERS%\*" io.ternmq.server.cli.Main %*
+"%TERN_JAVA%" "@%TERN_ROOT%\bin\jvm\common.options" %TERN_OPTIONS% %TERN_ADAPTED% "-Dtern.drivers=%TERN_DRIVERS%\." %TERN_JAVA_OPTS% -cp "%TERN_ROOT%\lib\*;%TERN_DRIVERS%\*" io.ternmq.server.cli.Main %*
 rem The URL was cut. Without /b, exit also keeps cmd from running the rest of it as a command.
 if %ERRORLEVEL% equ 86 exit 2
 exit /b %ERRORLEVEL%

@@ -25,7 +25,7 @@ class DebianPackageTest {
         String deb = Packages.file(".deb").toString();
         assumeTrue(
                 Program.works(directory, isolated(deb, "--check").toArray(String[]::new)),
-                "the .deb is tested only as root, with unshare, ip and overlayfs, on a Debian that has a Java package"
+                "the .deb is tested only as root, with unshare, ip and overlayfs, on a Debian that has Java"
                         + " and no ternmq");
         Map<String, String> readme =
                 Map.of("README_PUB", Packages.readmeCommand("pub"), "README_SUB", Packages.readmeCommand("sub"));

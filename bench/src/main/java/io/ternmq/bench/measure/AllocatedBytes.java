@@ -40,7 +40,7 @@ public final class AllocatedBytes {
                 var threads = new ObjectName(ManagementFactory.THREAD_MXBEAN_NAME);
                 total += (Long) connection.getAttribute(threads, "TotalThreadAllocatedBytes");
             } catch (JMException e) {
-                throw new IOException("the JVM does not report its allocation (expected: JDK 17.0.9 or newer)", e);
+                throw new IOException("the JVM does not report its allocation", e);
             }
         }
         return total;

@@ -22,7 +22,7 @@ public record Console(
         boolean interactiveInput,
         OutputReader reader) {
 
-    /** Set by the launcher script, because Java 17 cannot tell whether standard error is a terminal. */
+    /** Set by the launcher script, because Java cannot tell whether standard error is a terminal. */
     private static final String TERMINAL_PROPERTY = "tern.terminal";
     /** Set by the launcher script to tell whether standard input is a terminal. */
     private static final String TYPED_PROPERTY = "tern.typed";

@@ -32,9 +32,7 @@ final class WindowsConsole {
         if (!IS_WINDOWS) {
             return StandardCharsets.UTF_8;
         }
-        // Java 17 and 18 set the first property for a console only; later versions always set the second.
-        String name = System.getProperty(
-                "sun." + stream + ".encoding", isAttached() ? System.getProperty(stream + ".encoding") : null);
+        String name = isAttached() ? System.getProperty(stream + ".encoding") : null;
         return name != null && Charset.isSupported(name) ? Charset.forName(name) : StandardCharsets.UTF_8;
     }
 }

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one HTTP client of the process. It is shared because Java 17 cannot close an HTTP client. After a timeout it is
+ * The one HTTP client of the process, so that all buckets share its thread and connections. After a timeout it is
  * replaced, because its other idle connections may be dead too, and it has no other way to force a new one.
  * Thread-safe.
  */

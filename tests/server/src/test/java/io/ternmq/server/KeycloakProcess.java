@@ -58,8 +58,7 @@ final class KeycloakProcess implements AutoCloseable {
                         "--bootstrap-admin-password=admin")
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
-        builder.environment()
-                .put("JAVA_HOME", System.getenv().getOrDefault("KEYCLOAK_JAVA_HOME", System.getProperty("java.home")));
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("JAVA_OPTS_APPEND", "-XX:TieredStopAtLevel=1");
         // Keycloak would look for SSSD on the machine's message bus.
         builder.environment().put("DBUS_SYSTEM_BUS_ADDRESS", "unix:path=" + home.resolve("no-bus"));

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigurationFile {
     static final String NAME = "raft-meta.conf";
+    private static final String BOOTSTRAP = "raft-meta.bootstrap";
     private static final String TEMPORARY = NAME + ".copied";
 
     private final Path clusterDirectory;
@@ -46,8 +47,17 @@ public final class ConfigurationFile {
         return unread != null && unread.getIndex() == index;
     }
 
-    /** Repeats the last write, which the previous Ratis server may have replaced. Call before Ratis starts. */
+    /**
+     * Repeats the last write, which the previous Ratis server may have replaced, and deletes the files that would keep
+     * Ratis from starting. Call before Ratis starts.
+     */
     public void beforeStart(RaftGroupId group, long appliedIndex) throws IOException {
+        // Ratis rejects other members than those of its first start, but ours change while a node joins.
+        Files.deleteIfExists(current(group).resolve(BOOTSTRAP));
+        Path file = current(group).resolve(NAME);
+        if (Files.exists(file) && Files.size(file) == 0) { // Ratis empties it on a full disk, and its log has the entry
+            Files.delete(file);
+        }
         LogEntryProto entry = unread;
         if (entry != null && entry.getIndex() == appliedIndex) {
             write(group, entry);
@@ -55,11 +65,15 @@ public final class ConfigurationFile {
         unread = null;
     }
 
-    private void write(RaftGroupId group, LogEntryProto entry) throws IOException {
-        Path current = clusterDirectory
+    private Path current(RaftGroupId group) {
+        return clusterDirectory
                 .resolve(RaftStorageFiles.DIRECTORY)
                 .resolve(group.getUuid().toString())
                 .resolve(RaftStorageDirectory.CURRENT_DIR_NAME);
+    }
+
+    private void write(RaftGroupId group, LogEntryProto entry) throws IOException {
+        Path current = current(group);
         LogDirectory directory = DiskDirectory.open(current);
         if (!Files.exists(current.resolve(VoteFile.NAME))) {
             VoteFile.create(directory); // Ratis refuses a directory that has other files, but not this one

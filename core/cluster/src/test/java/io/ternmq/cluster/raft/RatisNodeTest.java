@@ -83,6 +83,23 @@ class RatisNodeTest {
     }
 
     @Test
+    void aNodeStartsWithOtherMembersThanAtFirstAndAfterAFullDisk(@TempDir Path data) throws IOException {
+        try (var three = new RaftTestGroup(data, 3, 600_000)) {
+            RaftGroupId id = three.group().getGroupId();
+            List<RaftPeer> two = Peers.others(three.group(), RaftTestGroup.id(2));
+            RatisNode node = three.add();
+            three.serve(0);
+            node.close();
+            Files.createFile(three.current(0).resolve("raft-meta.conf"));
+
+            new ConfigurationFile(three.directory(0)).beforeStart(id, -1);
+            node.serve(RaftTestGroup.id(0), RaftGroup.valueOf(id, two));
+
+            assertThat(node.nodes().getPeers()).containsExactlyInAnyOrderElementsOf(two);
+        }
+    }
+
+    @Test
     void theSuccessorIsTheRespondingVoterWithTheHighestMatchIndex() {
         List<RaftPeer> voters = List.of(peer("a"), peer("b"), peer("dead"));
         List<ServerRpcProto> appenders =

@@ -38,8 +38,6 @@ public final class TernMQAutoConfiguration {
     /** The bean name of this class, which is the factory bean for named connections. */
     static final String NAME = "ternMQAutoConfiguration";
 
-    private static final int VIRTUAL_THREADS_SINCE = 21;
-
     private final ListableBeanFactory beans;
     private final QueueFactory queueFactory;
 
@@ -129,7 +127,6 @@ public final class TernMQAutoConfiguration {
      */
     private static Optional<Executor> virtualThreads(Environment environment) {
         return environment.getProperty("spring.threads.virtual.enabled", Boolean.class, false)
-                        && Runtime.version().feature() >= VIRTUAL_THREADS_SINCE
                 ? Optional.of(new VirtualThreadTaskExecutor("ternmq-"))
                 : Optional.empty();
     }

@@ -32,7 +32,7 @@ class SpringBootJarTest {
 
     @Test
     void withBoot4AnApplicationOpensEveryKindOfQueue() throws IOException, InterruptedException {
-        opensEveryKindOfQueue("boot-4", Jdk.newestInstalled());
+        opensEveryKindOfQueue("boot-4", Jdk.own());
     }
 
     private void opensEveryKindOfQueue(String boot, Jdk jdk) throws IOException, InterruptedException {

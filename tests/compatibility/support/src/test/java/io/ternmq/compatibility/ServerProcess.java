@@ -378,7 +378,7 @@ final class ServerProcess implements AutoCloseable {
         whole.addAll(List.of(arguments));
         whole.addAll(List.of("--node", address(), "--config", settings.toString()));
         var builder = new ProcessBuilder(whole).redirectErrorStream(true);
-        builder.environment().put("JAVA_HOME", jdk().home().toString());
+        builder.environment().put("JAVA_HOME", Jdk.own().home().toString());
         Process ended = builder.start();
         String said = new String(ended.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (ended.onExit().join().exitValue() != 0) {
@@ -402,7 +402,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     private static List<String> ownLauncher() throws IOException {
-        return Distribution.launcher(jdk()).orElse(classesCommand(jdk()));
+        return Distribution.launcher(Jdk.own()).orElse(classesCommand(Jdk.own()));
     }
 
     /** How much memory the process occupies, in bytes. Linux only. */
@@ -493,7 +493,7 @@ final class ServerProcess implements AutoCloseable {
         var builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log));
-        builder.environment().put("JAVA_HOME", jdk().home().toString());
+        builder.environment().put("JAVA_HOME", Jdk.own().home().toString());
         // Not for single servers, whose resident memory is measured.
         String pages = isNode(command) ? " " + System.getProperty("jvm.pages", "") : "";
         // The tests' memory limits are those of a small machine.
@@ -519,10 +519,6 @@ final class ServerProcess implements AutoCloseable {
         return command;
     }
 
-    private static Jdk jdk() throws IOException {
-        return Boolean.getBoolean("ternmq.server.newest-jdk") ? Jdk.newestInstalled() : Jdk.own();
-    }
-
     /** For builds without a distribution. */
     private static List<String> classesCommand(Jdk jdk) throws IOException {
         var command = new ArrayList<String>();
@@ -533,9 +529,7 @@ final class ServerProcess implements AutoCloseable {
         command.addAll(List.of("--add-opens", "java.base/java.nio=ALL-UNNAMED"));
         command.add("-Dio.netty.tryReflectionSetAccessible=true");
         command.add("-Dcom.google.protobuf.use_unsafe_pre22_gencode=true");
-        if (jdk.feature() >= 24) {
-            command.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
-        }
+        command.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
         command.addAll(List.of("-cp", classPath(SERVER_TARGET), "io.ternmq.server.cli.Main"));
         return command;
     }
