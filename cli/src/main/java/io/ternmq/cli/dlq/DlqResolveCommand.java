@@ -121,16 +121,18 @@ abstract class DlqResolveCommand extends QueueCommand {
         offsets.forEach(offset -> Ranges.check("--offset", offset, 0, Long.MAX_VALUE));
         boolean isNamed = !offsets.isEmpty() || !ids.isEmpty();
         boolean isSelected = all || filter.isGiven();
-        long ways = Stream.of(isNamed, isSelected, file != null)
-                .filter(isUsed -> isUsed)
-                .count();
-        if (ways == 0) {
+        List<String> ways = Stream.of(
+                        isSelected ? (all ? "--all" : "a filter") : "",
+                        isNamed ? "--offset or --id" : "",
+                        file != null ? "--file" : "")
+                .filter(way -> !way.isEmpty())
+                .toList();
+        if (ways.isEmpty()) {
             throw new UsageException(
                     "nothing is chosen (expected: --all, a filter such as --error, --offset, --id or --file)");
         }
-        if (ways > 1) {
-            throw new UsageException(
-                    "--all or a filter, --offset or --id, and --file together (expected: one of them)");
+        if (ways.size() > 1) {
+            throw new UsageException(String.join(" and ", ways) + " together (expected: one of them)");
         }
         if (plan.bounds != null && !isSelected) {
             throw new UsageException("--plan: '" + plan.bounds + "' (expected: together with --all or a filter)");

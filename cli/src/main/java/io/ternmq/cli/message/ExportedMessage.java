@@ -20,9 +20,9 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A line of {@code tern sub --json}, {@code tern list --json} or a JSON Lines export, as a message to send again. */
@@ -126,8 +126,10 @@ public record ExportedMessage(Map<String, String> properties, byte[] body) {
         long queueId = MessageProperties.number(stored.text(PropertyNames.ORIGIN_QUEUE_ID, ""), -1);
         boolean returns = queueId >= 0
                 && stored.text(PropertyNames.DEAD_LETTER_ORIGIN_TOPIC, "").equals(NameEscaping.escape(topic))
-                && Stream.of(PropertyNames.KEYS, PropertyNames.BINARY_KEY)
-                        .allMatch(key -> stored.text(key, "").equals(properties.getOrDefault(key, "")));
+                && stored.text(PropertyNames.KEYS, "").equals(properties.getOrDefault(PropertyNames.KEYS, ""))
+                && Objects.equals(
+                        BinaryFields.storedKey(name -> stored.text(name, "")),
+                        BinaryFields.storedKey(name -> properties.getOrDefault(name, "")));
         return returns ? new Partition(topic, fields.text("broker", ""), (int) queueId) : null;
     }
 

@@ -12,7 +12,7 @@ import io.ternmq.http.api.DefinitionDocument;
 import io.ternmq.http.api.DefinitionPlan;
 import io.ternmq.http.api.DefinitionPlan.Action;
 import io.ternmq.http.api.DefinitionPlan.Change;
-import io.ternmq.http.api.DefinitionPlan.Report;
+import io.ternmq.http.api.DefinitionPlan.DefinitionReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -57,7 +57,8 @@ final class ApplyCommand extends QueueCommand {
             if (common.json()) {
                 return printResult(json(dryRun.isSet() ? plan.preview() : plan.apply(change -> {})), "");
             }
-            Report report = dryRun.isSet() ? plan.preview() : plan.apply(change -> print(done(change), change));
+            DefinitionReport report =
+                    dryRun.isSet() ? plan.preview() : plan.apply(change -> print(done(change), change));
             if (dryRun.isSet()) {
                 report.changes().forEach(change -> print("would " + Amounts.name(change.action()), change));
             }
@@ -101,7 +102,7 @@ final class ApplyCommand extends QueueCommand {
         println("not in the file: " + change.kind() + " " + change.name() + (fields.isEmpty() ? "" : ": " + fields));
     }
 
-    private String summary(Report report) {
+    private String summary(DefinitionReport report) {
         int count = report.changes().size();
         String changes = count + (count == 1 ? " change" : " changes");
         String made =
@@ -118,7 +119,7 @@ final class ApplyCommand extends QueueCommand {
         context.out().flush();
     }
 
-    private Map<String, Object> json(Report report) {
+    private Map<String, Object> json(DefinitionReport report) {
         return Fields.of(
                 "changes", report.changes().stream().map(ApplyCommand::json).toList(),
                 "unlisted", report.unlisted().stream().map(ApplyCommand::json).toList(),

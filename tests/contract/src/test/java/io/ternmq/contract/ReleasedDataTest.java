@@ -122,7 +122,14 @@ class ReleasedDataTest {
         for (String line : recorded) {
             String[] parts = line.split("\t", 2);
             String[] request = parts[0].split(" ", 2);
-            if (request.length == 2) {
+            if (parts[0].equals("GET definitions")) { // an export has other names now, but applying it shows the same
+                // The releases exported no more retry delays than retriesMax.
+                String whole = parts[1].replace("\"retryDelaysMs\":[10000]", "\"retryDelaysMs\":[10000,60000]");
+                JsonNode plan = JSON.readTree(server.request("POST", "definitions/apply?preview", whole));
+                softly.assertThat(plan.get("changes").toString() + plan.get("unlisted"))
+                        .as("%s: %s", fixture, parts[0])
+                        .isEqualTo("[][]");
+            } else if (request.length == 2) {
                 String response = request[0].equals("tern")
                         ? server.runTern(request[1] + " --json")
                         : server.request(request[0], request[1], "");

@@ -180,7 +180,8 @@ class ClusterHttpTest {
 
         for (int i = 0; i < 6; i++) {
             JsonNode first = sent(0, messages + "?id=order-" + i, "x");
-            assertThat(sent(2, messages + "?id=order-" + i, "x")).isEqualTo(first);
+            assertThat(sent(2, messages + "?id=order-" + i, "x"))
+                    .isEqualTo(((ObjectNode) first).put("duplicate", true));
         }
 
         JsonNode batch = json(send(

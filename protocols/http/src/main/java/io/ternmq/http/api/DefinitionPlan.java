@@ -68,7 +68,7 @@ public final class DefinitionPlan {
             @Nullable String deletes) {}
 
     /** @param unlisted the changes that were left out, because only pruning deletes */
-    public record Report(List<Change> changes, List<Change> unlisted, List<String> notes, boolean isDone) {}
+    public record DefinitionReport(List<Change> changes, List<Change> unlisted, List<String> notes, boolean isDone) {}
 
     private record Step(List<Change> changes, Runnable action) {}
 
@@ -276,7 +276,7 @@ public final class DefinitionPlan {
         }
     }
 
-    public Report preview() {
+    public DefinitionReport preview() {
         return report(false);
     }
 
@@ -285,7 +285,7 @@ public final class DefinitionPlan {
      *
      * @param onChange called for each change once it is stored
      */
-    public Report apply(Consumer<Change> onChange) {
+    public DefinitionReport apply(Consumer<Change> onChange) {
         run(puts.subList(0, queuePutCount), onChange);
         if (queuePutCount > 0) {
             requireApplied(); // now, because a first user ends this caller's access
@@ -315,10 +315,10 @@ public final class DefinitionPlan {
         }
     }
 
-    private Report report(boolean isDone) {
+    private DefinitionReport report(boolean isDone) {
         List<Change> changes = Stream.concat(puts.stream(), deletions.stream())
                 .flatMap(step -> step.changes.stream())
                 .toList();
-        return new Report(changes, List.copyOf(unlisted), List.copyOf(notes), isDone);
+        return new DefinitionReport(changes, List.copyOf(unlisted), List.copyOf(notes), isDone);
     }
 }

@@ -45,7 +45,7 @@ public final class DefinitionResource {
                         .with(PREVIEW, PRUNE)
                         .accepts(DefinitionDocument.class)
                         .audited()
-                        .responds(DefinitionPlan.Report.class, DefinitionResource::apply));
+                        .responds(DefinitionPlan.DefinitionReport.class, DefinitionResource::apply));
     }
 
     private static void apply(HttpCall call) {

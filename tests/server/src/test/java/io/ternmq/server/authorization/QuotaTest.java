@@ -676,7 +676,7 @@ class QuotaTest {
 
             String receipt = call(ann, "POST", send, "").body();
             assertThat(call(bob, "POST", send, "").body()).isNotEqualTo(receipt);
-            assertThat(call(ann, "POST", send, "").body()).isEqualTo(receipt);
+            assertThat(call(ann, "POST", send, "").body()).isEqualTo(receipt.replace("}", ",\"duplicate\":true}"));
             assertThat(delayed(ann)).isEqualTo(2);
 
             assertThat(call(ann, "POST", job, "").body()).contains("added");

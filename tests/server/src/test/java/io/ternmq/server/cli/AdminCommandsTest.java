@@ -181,7 +181,12 @@ class AdminCommandsTest {
 
     @Test
     void aDryRunChangesNothingAndItsBoundsHold() throws Exception {
-        start("server.shards=2");
+        start(
+                "server.shards=2",
+                "broker.port=" + NodePorts.find(1).get(0),
+                "grpc.enabled=false",
+                "mqtt.enabled=false",
+                "http.enabled=false");
         tern.succeed("topic create orders --partitions 3");
         tern.succeed("group create billing");
         tern.succeed("group reset billing --topic orders --to earliest");

@@ -3,6 +3,7 @@ package io.ternmq.server.cli;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +56,13 @@ class ApplyCommandTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = ServerFixture.start(folder.resolve("data"), "server.shards=2");
+        server = ServerFixture.start(
+                folder.resolve("data"),
+                "server.shards=2",
+                "broker.port=" + NodePorts.find(1).get(0),
+                "grpc.enabled=false",
+                "mqtt.enabled=false",
+                "http.enabled=false");
         tern = new ServerCommands(server.address());
         file = folder.resolve("definitions.yaml");
         Files.writeString(folder.resolve("hook"), "http://127.0.0.1:9/hooks/first\r\n");

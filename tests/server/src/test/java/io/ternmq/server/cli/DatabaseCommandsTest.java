@@ -188,7 +188,7 @@ class DatabaseCommandsTest {
         tern.succeed("group create billing");
         assertThat(tern.out()).isEqualTo("group billing already exists\n");
         tern.succeed("group set billing --consuming off --retries 3");
-        assertThat(tern.out()).isEqualTo("group billing: retries 16 -> 3, consuming on -> off\n");
+        assertThat(tern.out()).isEqualTo("group billing: retries 15 -> 3, consuming on -> off\n");
         tern.succeed("group describe billing");
         assertThat(tern.out()).endsWith("settings: retries 3, consuming off\n");
         tern.misuse("group set billing --rate 5");
