@@ -103,7 +103,7 @@ public record DefinitionRules(
         for (TopicDefinition topic : topics) {
             Integer inShard = topic.partitions();
             Integer total = topic.totalPartitions();
-            if (inShard == null || total == null || inShard.equals(total)) {
+            if (inShard == null || total == null) {
                 continue;
             }
             TopicDefinition current = known.get(topic.name());
