@@ -53,6 +53,7 @@ final class OnceTransaction {
                 OnceTransaction.class.getClassLoader(), new Class<?>[] {Connection.class}, this::invoke);
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     private @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
         String name = method.getName();
         if (name.equals("commit") || name.equals("setAutoCommit") || name.equals("close")) {

@@ -20,7 +20,7 @@ public record AdminCall(AdminOperation operation, List<@Nullable Object> argumen
      */
     public static AdminCall of(Function<AdminAreas, ?> operation) {
         List<AdminCall> calls = new ArrayList<>();
-        Object unused = operation.apply(new ForwardingAdmin() {
+        var _ = operation.apply(new ForwardingAdmin() {
             @Override
             protected @Nullable Object invoke(AdminCall call) {
                 calls.add(call);

@@ -18,13 +18,13 @@ final class EmbeddedApplication {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         try (TernMQ mq = TernMQ.open("file:C:\\my queue\\data")) {
             for (int i = 0; i < COUNT; i++) {
-                var unused = mq.send(Message.to("orders").key("k" + i).body("two books"));
+                var _ = mq.send(Message.to("orders").key("k" + i).body("two books"));
             }
         }
         delete(Path.of("C:/my queue/data/shard-0/index"));
         try (TernMQ mq = TernMQ.open("file:///C:/my queue/data")) {
             var received = new CountDownLatch(COUNT);
-            var unused = mq.consumer("billing")
+            var _ = mq.consumer("billing")
                     .on("orders", order -> received.countDown())
                     .start();
             received.await();

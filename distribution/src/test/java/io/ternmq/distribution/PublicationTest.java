@@ -234,7 +234,7 @@ class PublicationTest {
     @Test
     void theReadmesSpringApplicationRuns() throws IOException, InterruptedException {
         Path project = checkout.root().resolve("examples/spring/orders");
-        String unused = maven(project, "package");
+        var _ = maven(project, "package");
         String jar = "target/ternmq-example-orders-" + version + "-application.jar";
 
         try (DatabaseServer database = DatabaseServer.own(DatabaseKind.POSTGRESQL);

@@ -208,7 +208,7 @@ final class Release implements AutoCloseable {
                 "logs -l app.kubernetes.io/name=ternmq --prefix --tail=200 --ignore-errors",
                 "logs -l app.kubernetes.io/name=ternmq --prefix --tail=50 --ignore-errors --previous")) {
             Program program = startKubectl(command);
-            int unused = program.exitStatus();
+            var _ = program.exitStatus();
             text.append(program.output());
         }
         return text.toString();

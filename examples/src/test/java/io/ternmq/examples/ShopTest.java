@@ -60,7 +60,7 @@ class ShopTest {
                     .set("beat", "PT1S")
                     .open();
             queues.add(mq);
-            Shop unused = new Shop(mq, database::connect);
+            Shop _ = new Shop(mq, database::connect);
         }
         await().atMost(LONG.multipliedBy(2)).until(() -> rows("shipment") >= 1 + SHIPPING_STEPS);
         queues.forEach(TernMQ::close);

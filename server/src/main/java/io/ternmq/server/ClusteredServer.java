@@ -151,7 +151,7 @@ public final class ClusteredServer implements AutoCloseable {
                         "This node has moved from {} to {}; no other node relies on its address",
                         stored.address(),
                         own);
-                var unused = NodeAddresses.change(node.dataDirectory(), Map.of(stored.address(), own));
+                var _ = NodeAddresses.change(node.dataDirectory(), Map.of(stored.address(), own));
             }
         }
         ServerWarmUp.run(config.settings());
@@ -171,7 +171,7 @@ public final class ClusteredServer implements AutoCloseable {
             for (int number = 1;
                     number < Math.max(server.shard(0).storedShardCount(), server.addition.begunCount());
                     number++) {
-                NodeShard unused = server.add(config.ofShard(number, layout, stored));
+                var _ = server.add(config.ofShard(number, layout, stored));
             }
             server.gateways = NodeGateways.open(
                     server.runtime,

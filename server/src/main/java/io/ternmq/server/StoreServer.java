@@ -116,7 +116,7 @@ public final class StoreServer implements AutoCloseable {
             }
             Credentials lost = plan.logins().recovery();
             if (lost != null) {
-                var unused = AdministratorRecovery.restore(lost, backend).join();
+                var _ = AdministratorRecovery.restore(lost, backend).join();
             }
             ShardServer.readDefinitions(plan.definitionsFile(), owner);
             HttpSettings settings = plan.http().settings(live, 0, engine.clock()::millis, true);

@@ -113,16 +113,16 @@ final class WireSchema {
 
     /** Returns the type's name, and adds the lines of everything that it contains. */
     private String describe(Type type) {
-        if (type instanceof ParameterizedType generic) {
-            return describe(generic.getRawType()) + "<" + describeAll(generic.getActualTypeArguments()) + ">";
-        } else if (type instanceof TypeVariable<?> variable) {
-            return "#"
-                    + List.of(variable.getGenericDeclaration().getTypeParameters())
-                            .indexOf(variable);
-        } else if (type instanceof Class<?> plain) {
-            return describeClass(plain);
-        }
-        throw new AssertionError(type + " cannot be pinned; send a plain type instead");
+        return switch (type) {
+            case ParameterizedType generic ->
+                describe(generic.getRawType()) + "<" + describeAll(generic.getActualTypeArguments()) + ">";
+            case TypeVariable<?> variable ->
+                "#"
+                        + List.of(variable.getGenericDeclaration().getTypeParameters())
+                                .indexOf(variable);
+            case Class<?> plain -> describeClass(plain);
+            default -> throw new AssertionError(type + " cannot be pinned; send a plain type instead");
+        };
     }
 
     private String describeClass(Class<?> type) {

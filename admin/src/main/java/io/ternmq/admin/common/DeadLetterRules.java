@@ -388,7 +388,7 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
         T topic = topic(group);
         Summary before = summary(topic);
         if (hasRetention(topic)) { // keeps the topic, so that later dead letters get its retention
-            long unused = deleteBefore(topic, offsets(topic).end());
+            var _ = deleteBefore(topic, offsets(topic).end());
         } else {
             delete(topic);
         }
@@ -676,7 +676,7 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
             String id = ids.get(next[0]);
             String problem = null;
             try {
-                DeadLetter unused = resolveNamed(group, resolution, id, Edit.NONE);
+                var _ = resolveNamed(group, resolution, id, Edit.NONE);
             } catch (RuntimeException failure) {
                 problem = problem(failure);
             }

@@ -33,7 +33,7 @@ public final class DelayedScan {
             Page<TimedMessage> part = whole(timers, topic, new Page.Request(next, request.limit() - found.size()));
             for (TimedMessage timed : part.items()) {
                 var shown = timed.message().truncatedTo(BODY_BYTES_MAX);
-                boolean unused = size.add(shown, shown.body().length);
+                var _ = size.add(shown, shown.body().length);
                 found.add(new TimedMessage(timed.handle(), timed.topic(), timed.deliverAt(), shown));
             }
             next = part.next();

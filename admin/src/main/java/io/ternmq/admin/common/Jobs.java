@@ -202,7 +202,7 @@ public final class Jobs implements JobAdmin {
                 state = next;
             }
             if (state == State.RUNNING && !threads.isShutdown()) {
-                var unused = threads.schedule(this::tick, SECOND_MS / TICKS_PER_SECOND, TimeUnit.MILLISECONDS);
+                var _ = threads.schedule(this::tick, SECOND_MS / TICKS_PER_SECOND, TimeUnit.MILLISECONDS);
             }
         }
 

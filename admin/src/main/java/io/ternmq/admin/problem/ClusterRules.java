@@ -131,6 +131,6 @@ public final class ClusterRules {
                 .forEach(node -> problems.add(ProblemKind.ZONE_RISK
                         .at(node.address(), "the node " + node.address() + " has no zone")
                         .withRemedy("set node.zone on every node")));
-        return problems;
+        return Collections.unmodifiableList(problems);
     }
 }

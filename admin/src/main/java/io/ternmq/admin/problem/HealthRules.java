@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 public final class HealthRules {
     private static final Comparator<HealthProblem> MOST_SEVERE_FIRST = Comparator.comparing(HealthProblem::severity)
             .thenComparing(problem -> !problem.degrades())
-            .thenComparing(problem -> -waitingSeconds(problem))
+            .thenComparingLong(problem -> -waitingSeconds(problem))
             .thenComparing(HealthProblem::since)
             .thenComparing(HealthProblem::key);
 

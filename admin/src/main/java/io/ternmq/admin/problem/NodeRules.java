@@ -5,6 +5,7 @@ import io.ternmq.admin.NodeReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -83,7 +84,7 @@ public final class NodeRules {
         if (disk.fsyncMedianMicros() > FSYNC_MEDIAN_MICROS_MAX || disk.fsyncMaxMicros() > FSYNC_MICROS_MAX) {
             problems.add(ProblemKind.SLOW_FSYNC.at("", "fsync is slow: " + describeFsync(disk)));
         }
-        return problems;
+        return Collections.unmodifiableList(problems);
     }
 
     /**

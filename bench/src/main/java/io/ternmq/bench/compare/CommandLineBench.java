@@ -89,7 +89,7 @@ public final class CommandLineBench {
     /** Returns the seconds of each of the commands, and those of kcat for the same work. */
     private double[][] round(String topic) throws IOException, InterruptedException {
         for (String created : List.of(topic, topic + "-kcat")) {
-            double unused = seconds(tern, "topic create " + created + " --partitions 4");
+            var _ = seconds(tern, "topic create " + created + " --partitions 4");
         }
         double[] pub = {seconds(tern, "pub " + topic), seconds("kcat", KCAT + " -P -t " + topic + "-kcat")};
         double kcat = secondsToPrint("kcat", KCAT + " -C -o beginning -t " + topic + " -c ");

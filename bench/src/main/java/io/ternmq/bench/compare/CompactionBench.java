@@ -122,7 +122,7 @@ public final class CompactionBench {
     }
 
     private double warmRate() {
-        double unused = send(count / 5, HOT_KEYS);
+        var _ = send(count / 5, HOT_KEYS);
         return send(count, HOT_KEYS);
     }
 
@@ -133,7 +133,7 @@ public final class CompactionBench {
         try (var producer = new KafkaProducer<>(
                 Map.of(SERVERS, ADDRESS, "batch.size", 131_072), new StringSerializer(), new StringSerializer())) {
             for (int i = 0; i < records; i++) {
-                var unused = producer.send(
+                var _ = producer.send(
                         new ProducerRecord<>(TOPIC, "key" + i % keyCount, i + PADDING),
                         (metadata, error) -> failure.compareAndSet(null, error));
             }

@@ -138,7 +138,7 @@ public final class LongPollBench {
                                 header.substring(CONTENT_LENGTH.length()).trim());
                     }
                 }
-                long unused = in.skip(length);
+                var _ = in.skip(length);
             });
         }
     }

@@ -66,7 +66,7 @@ public final class OutboxBench {
     public int run() throws Exception {
         Children.endWithThisProcess();
         for (String name : databases) {
-            Path unused = kind(name).programs(); // a missing database fails the run at its start
+            var _ = kind(name).programs(); // a missing database fails the run at its start
         }
         List<String> speedParts =
                 parts.stream().filter(part -> !part.equals("heap")).toList();

@@ -163,7 +163,7 @@ public final class PerformanceBench {
                 server -> steps.run("warm-up of the client", () -> {
                     for (int i = 0; i < 3; i++) { // the first new connections deoptimize the client's code
                         try (var client = new LatencyClient(set.kafkaAddress)) {
-                            var unused = client.measure(LatencyClient.WARM_UP_RATE, ms(3), server.processes());
+                            var _ = client.measure(LatencyClient.WARM_UP_RATE, ms(3), server.processes());
                         }
                     }
                 }));
@@ -384,6 +384,7 @@ public final class PerformanceBench {
         return isQuick ? full / QUICK_DIVISOR : full;
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // the annotation is no dependency
     private static List<String> words(String format, Object... values) {
         return new ArrayList<>(
                 List.of(String.format(Locale.ROOT, format, values).split(" ", -1)));

@@ -219,7 +219,7 @@ final class SiteFailover {
         try (Tool.Running client = tool.start("first-send", List.of("--connect", "127.0.0.1:" + STANDBY_PORT))) {
             client.nextLine();
             long commandMs = System.currentTimeMillis();
-            JsonLine unused = ternMq.run(
+            var _ = ternMq.run(
                     "standby",
                     "promote",
                     "--data",

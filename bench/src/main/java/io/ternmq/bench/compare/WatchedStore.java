@@ -38,7 +38,7 @@ final class WatchedStore implements AutoCloseable {
 
     static WatchedStore start(Path directory, SteadyProducer producer) throws IOException {
         var store = new WatchedStore(directory, producer);
-        WatchKey unused = directory.register(store.watcher, StandardWatchEventKinds.ENTRY_CREATE);
+        var _ = directory.register(store.watcher, StandardWatchEventKinds.ENTRY_CREATE);
         new Thread(store::watch, "watched-store").start();
         return store;
     }
@@ -53,7 +53,7 @@ final class WatchedStore implements AutoCloseable {
                     }
                     onCreated(name.toString(), System.nanoTime());
                 }
-                boolean unused = key.reset();
+                var _ = key.reset();
             }
         } catch (ClosedWatchServiceException closed) {
             // The run has ended.

@@ -114,7 +114,7 @@ public final class EmbeddedBench {
             if (i % CHUNK == 0) {
                 permits.acquire();
             }
-            CompletableFuture<SendReceipt> unused = mq.sendAsync(message).whenComplete((receipt, failure) -> {
+            CompletableFuture<SendReceipt> _ = mq.sendAsync(message).whenComplete((receipt, failure) -> {
                 if (done.incrementAndGet() % CHUNK == 0) {
                     permits.release();
                 }

@@ -87,7 +87,7 @@ public final class ShardsBench {
         try {
             Stopwatch stopwatch = new Stopwatch();
             for (Future<Double> sender : threads.invokeAll(senders)) {
-                Double unused = sender.get();
+                var _ = sender.get();
             }
             return queues.size() * (count / stopwatch.seconds());
         } finally {

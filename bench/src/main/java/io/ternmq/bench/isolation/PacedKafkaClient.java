@@ -57,7 +57,7 @@ public final class PacedKafkaClient implements PacedClient {
 
     @Override
     public void send() {
-        var unused = producer.send(new ProducerRecord<>(TOPIC, PAYLOAD), (stored, error) -> {
+        var _ = producer.send(new ProducerRecord<>(TOPIC, PAYLOAD), (stored, error) -> {
             if (error == null) {
                 acknowledgedCount.incrementAndGet();
             } else {

@@ -88,7 +88,7 @@ public final class JdbcBench {
         List<Queue> queues = chosen(options, Queue.class, "queues", "ternmq,polled-table,db-scheduler");
         List<Load> loads = chosen(options, Load.class, "loads", "async,waiting,steady,held");
         // --work is accepted but ignored: each database server uses its own temporary directory.
-        String unused = options.text("work", "");
+        var _ = options.text("work", "");
         options.rejectUnknown();
         if ((loads.contains(Load.DELAYED) || loads.contains(Load.KEYED)) && !queues.equals(List.of(Queue.TERNMQ))) {
             throw new IllegalArgumentException(
@@ -243,7 +243,7 @@ public final class JdbcBench {
                 LockSupport.parkNanos(next - System.nanoTime());
             }
             permits.acquire();
-            CompletableFuture<?> unused = queue.sendAsync(System.nanoTime()).whenComplete((receipt, failure) -> {
+            CompletableFuture<?> _ = queue.sendAsync(System.nanoTime()).whenComplete((receipt, failure) -> {
                 if (failure == null) {
                     sent.incrementAndGet();
                 } else {

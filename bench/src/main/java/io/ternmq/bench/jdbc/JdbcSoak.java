@@ -62,7 +62,7 @@ public final class JdbcSoak {
         boolean isHeld = options.text("held", "true").equals("true");
         List<DatabaseKind> databases = JdbcBench.databases(options);
         // --work is accepted but ignored: each database server uses its own temporary directory.
-        String unused = options.text("work", "");
+        var _ = options.text("work", "");
         options.rejectUnknown();
         if (seconds < WARM_UP_SECONDS + 2 * measured) {
             throw new IllegalArgumentException("--seconds: " + seconds + " (expected: at least "

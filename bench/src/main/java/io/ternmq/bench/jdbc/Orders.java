@@ -91,7 +91,7 @@ final class Orders {
     /** Sends messages without orders, many in each transaction. */
     void fill(Sender sender, String topic, int count, int bodyBytes) throws InterruptedException, ExecutionException {
         var tickets = new AtomicLong();
-        long unused = sum(FILL_THREADS, () -> {
+        long _ = sum(FILL_THREADS, () -> {
             try (Connection connection = pool.getConnection()) {
                 long sent = 0;
                 while (tickets.getAndIncrement() < count) {

@@ -141,7 +141,7 @@ public final class OutboxLoad {
     public JsonLine drain() throws Exception {
         Map<Contender, Double> rates = new EnumMap<>(Contender.class);
         for (Contender each : Contender.values()) {
-            double unused = drain(each, topic("warm", each), shape.backlog() / 2);
+            var _ = drain(each, topic("warm", each), shape.backlog() / 2);
             rates.put(each, drain(each, topic("drain", each), shape.backlog()));
         }
         return compare(new JsonLine(), "msg_s", rates);
@@ -208,7 +208,7 @@ public final class OutboxLoad {
         if (contender == Contender.TERNMQ) {
             TernMQ mq = TernMQ.at("jdbc:").using(pool).set("prefix", "queue_").open();
             mq.admin().putTopic(topic, PARTITIONS);
-            Subscription unused = consume(mq, topic, latencies);
+            var _ = consume(mq, topic, latencies);
             return new Running(joining(mq), mq::close);
         }
         PlainOutbox plain = new PlainOutbox(pool, message -> {
@@ -250,7 +250,7 @@ public final class OutboxLoad {
     /** Returns the database's CPU time for an order without a message. */
     private double ordersAloneUs(int rate) throws Exception {
         Orders.Sender none = (transaction, message) -> {};
-        long unused = orders.place(none, "none", shape.threads(), 0, SETTLING);
+        var _ = orders.place(none, "none", shape.threads(), 0, SETTLING);
         Duration before = database.cpuTime();
         long committed = orders.place(none, "none", shape.threads(), rate, shape.length());
         LockSupport.parkNanos(SETTLING.toNanos());

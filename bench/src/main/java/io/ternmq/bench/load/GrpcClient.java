@@ -52,19 +52,18 @@ final class GrpcClient implements LoadClient {
 
     @Override
     public void send(byte[] body) throws ClientException {
-        SendReceipt unused = producer.send(message(body));
+        var _ = producer.send(message(body));
     }
 
     @Override
     public void sendAsync(byte[] body, SendCompletion done) {
-        CompletableFuture<SendReceipt> unused = producer.sendAsync(message(body))
-                .whenComplete((receipt, failure) -> {
-                    if (failure == null) {
-                        done.onSuccess();
-                    } else {
-                        done.onFailure(failure);
-                    }
-                });
+        CompletableFuture<SendReceipt> _ = producer.sendAsync(message(body)).whenComplete((receipt, failure) -> {
+            if (failure == null) {
+                done.onSuccess();
+            } else {
+                done.onFailure(failure);
+            }
+        });
     }
 
     private Message message(byte[] body) {
@@ -86,7 +85,7 @@ final class GrpcClient implements LoadClient {
     @Override
     public LoadConsumer consume(Options options, String ofTopic, String group, Tally tally) throws Exception {
         createGroup(options, ofTopic, group);
-        PushConsumer unused = PROVIDER.newPushConsumerBuilder()
+        PushConsumer _ = PROVIDER.newPushConsumerBuilder()
                 .setClientConfiguration(configuration)
                 .setConsumerGroup(group)
                 .setSubscriptionExpressions(Map.of(ofTopic, FilterExpression.SUB_ALL))

@@ -75,7 +75,7 @@ public final class SteadyProducer implements AutoCloseable {
     }
 
     private void send(byte[] body) {
-        var unused = producer.send(new ProducerRecord<>(PARTITION.topic(), body), (stored, error) -> {
+        var _ = producer.send(new ProducerRecord<>(PARTITION.topic(), body), (stored, error) -> {
             if (error != null) {
                 failure = error;
             } else if (stored.offset() != acknowledgements.count()) {

@@ -36,12 +36,12 @@ final class TernClient implements LoadClient {
 
     @Override
     public void send(byte[] body) {
-        SendReceipt unused = producer.send(template.body(body));
+        var _ = producer.send(template.body(body));
     }
 
     @Override
     public void sendAsync(byte[] body, SendCompletion done) {
-        CompletableFuture<SendReceipt> unused = producer.sendAsync(template.body(body))
+        CompletableFuture<SendReceipt> _ = producer.sendAsync(template.body(body))
                 .whenComplete((receipt, failure) -> {
                     if (failure == null) {
                         done.onSuccess();
@@ -53,7 +53,7 @@ final class TernClient implements LoadClient {
 
     @Override
     public LoadConsumer consume(Options options, String topic, String group, Tally tally) {
-        Subscription unused = mq.consumer(group)
+        Subscription _ = mq.consumer(group)
                 .on(topic, message -> tally.onReceived(message.body()))
                 .concurrency(options.count("consume-threads", LoadConsumer.THREADS))
                 .start();

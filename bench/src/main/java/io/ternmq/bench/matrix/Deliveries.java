@@ -106,7 +106,7 @@ final class Deliveries {
         int missing = -1;
         while (missing != missingCount() && !isOver()) {
             missing = missingCount();
-            boolean unused = end.await(SILENCE_SECONDS_MAX, TimeUnit.SECONDS);
+            var _ = end.await(SILENCE_SECONDS_MAX, TimeUnit.SECONDS);
         }
     }
 

@@ -88,7 +88,7 @@ final class KafkaColumn implements Column {
                     .all()
                     .get();
         }
-        var unused = (sample.row() == Row.TRANSACTIONAL ? transactional : plain).partitionsFor(sample.topic());
+        var _ = (sample.row() == Row.TRANSACTIONAL ? transactional : plain).partitionsFor(sample.topic());
     }
 
     private boolean hasLeaders(Sample sample) throws InterruptedException {

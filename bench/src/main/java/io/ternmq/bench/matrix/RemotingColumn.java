@@ -128,7 +128,7 @@ final class RemotingColumn implements Column, TransactionListener {
             message.setDelayTimeMs(sample.delayMs());
         }
         SendResult result = switch (sample.row()) {
-            case ORDERED -> producer.send(message, (queues, sent, unused) -> queues.get(number % queues.size()), 0);
+            case ORDERED -> producer.send(message, (queues, sent, _) -> queues.get(number % queues.size()), 0);
             case TRANSACTIONAL -> producer.sendMessageInTransaction(message, null);
             default -> producer.send(message);
         };

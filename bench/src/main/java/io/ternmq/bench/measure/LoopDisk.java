@@ -45,13 +45,13 @@ public final class LoopDisk implements AutoCloseable {
 
     /** Includes the file system's journal, and flushes the page cache first. */
     public long writtenBytes() throws IOException {
-        String unused = shell("sync -f \"$0\"");
+        var _ = shell("sync -f \"$0\"");
         return counter(SECTORS_WRITTEN);
     }
 
     /** Drops this disk's files from the page cache, except for mapped pages. */
     public void dropCache() throws IOException {
-        String unused = shell("""
+        var _ = shell("""
                 sync -f "$0"
                 find "$0" -ignore_readdir_race -type f -exec dd if={} iflag=nocache count=0 status=none ';'
                 """);
@@ -75,6 +75,6 @@ public final class LoopDisk implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        String unused = shell("umount \"$0\"");
+        var _ = shell("umount \"$0\"");
     }
 }

@@ -106,7 +106,7 @@ public final class AgeingLoad implements AutoCloseable {
      */
     public long fill(long diskBytes, BooleanSupplier hasStopped) {
         long before = rejectedCount();
-        double unused = send(2 * diskBytes, 0.25, 2, () -> rejectedCount() > before || hasStopped.getAsBoolean());
+        double _ = send(2 * diskBytes, 0.25, 2, () -> rejectedCount() > before || hasStopped.getAsBoolean());
         return archive.bytes() + small.bytes() + timers.bytes();
     }
 
@@ -147,7 +147,7 @@ public final class AgeingLoad implements AutoCloseable {
         }
         if (number % PER_DELETION == 0) {
             var highWatermark = RecordsToDelete.beforeOffset(-1);
-            var unused = admin.deleteRecords(Map.of(new TopicPartition(repartition.topic, 0), highWatermark))
+            var _ = admin.deleteRecords(Map.of(new TopicPartition(repartition.topic, 0), highWatermark))
                     .all()
                     .whenComplete((done, failure) -> failedCount.addAndGet(failure == null ? 0 : 1));
         }
@@ -165,7 +165,7 @@ public final class AgeingLoad implements AutoCloseable {
         if (delayMs > 0) {
             record.headers().add("tern-delay-ms", Long.toString(delayMs).getBytes(UTF_8));
         }
-        var unused = (stream.equals(table) ? compressing : plain).send(record, (metadata, failure) -> {
+        var _ = (stream.equals(table) ? compressing : plain).send(record, (metadata, failure) -> {
             if (failure == null) {
                 stream.onAcknowledged(number);
                 onAcknowledged.run();

@@ -143,7 +143,7 @@ public final class EventsLoad {
     }
 
     private void awaitTurn() throws IOException {
-        int unused = turns.read();
+        var _ = turns.read();
     }
 
     private EventsRound round(boolean isWarmUp, JsonLine line) {

@@ -119,7 +119,7 @@ public final class GrowthLoad {
         try {
             while (!isOver) {
                 long startNs = System.nanoTime();
-                var unused = producer.send(Message.to(TOPIC).body(body));
+                var _ = producer.send(Message.to(TOPIC).body(body));
                 longestNs.accumulateAndGet(System.nanoTime() - startNs, Math::max);
                 sent.incrementAndGet();
             }
@@ -132,7 +132,7 @@ public final class GrowthLoad {
     private boolean addReplicas(TernMQ mq, JsonLine line) throws IOException, InterruptedException {
         double before = measureBefore("replica_", line);
         Sample start = sample();
-        boolean unused = mq.admin().setReplicas(5);
+        var _ = mq.admin().setReplicas(5);
         awaitReplicas(4);
         Sample copied = sample();
         awaitReplicas(5);
@@ -144,7 +144,7 @@ public final class GrowthLoad {
     private boolean addShard(TernMQ mq, JsonLine line) throws InterruptedException {
         double before = measureBefore("shard_", line);
         Sample start = sample();
-        boolean unused = mq.admin().addShard(2);
+        var _ = mq.admin().addShard(2);
         double unusedCost = reportRate("shard_", before, start, sample(), line);
         return reportPause("shard_", line) <= PAUSE_MS_MAX;
     }

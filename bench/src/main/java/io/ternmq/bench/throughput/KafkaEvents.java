@@ -144,7 +144,7 @@ final class KafkaEvents {
                         List.of(event.headers().toArray()));
                 stamped.headers()
                         .add(DUE, ByteBuffer.allocate(Long.BYTES).putLong(dueNs).array());
-                var unused = producer.send(stamped);
+                var _ = producer.send(stamped);
             }
             reading.get();
         }
@@ -168,7 +168,7 @@ final class KafkaEvents {
                     .all()
                     .get();
             // Waits until the partitions have leaders.
-            var unused = consumer.endOffsets(partitions);
+            var _ = consumer.endOffsets(partitions);
         }
         return partitions;
     }
@@ -183,7 +183,7 @@ final class KafkaEvents {
             round.measure("send", () -> {
                 for (int i = 0; i < count && failure.get() == null; i++) {
                     int number = i;
-                    var unused = producer.send(events.get(i % events.size()), (stored, failed) -> {
+                    var _ = producer.send(events.get(i % events.size()), (stored, failed) -> {
                         partitionOf[number] = stored.partition();
                         if (failed != null) {
                             failure.set(failed);

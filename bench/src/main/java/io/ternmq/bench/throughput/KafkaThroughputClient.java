@@ -45,7 +45,7 @@ final class KafkaThroughputClient implements ThroughputClient {
         // Waits for the leaders. A batch that Kafka rejects meanwhile can be retried until it expires.
         try (var consumer = new KafkaConsumer<>(
                 Map.<String, Object>of(SERVERS, address), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-            var unused = consumer.endOffsets(partitions(topic));
+            var _ = consumer.endOffsets(partitions(topic));
         }
         var earliest =
                 new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
@@ -57,7 +57,7 @@ final class KafkaThroughputClient implements ThroughputClient {
 
     @Override
     public void send(String topic, byte[] body, Consumer<@Nullable Throwable> callback) {
-        var unused = producer.send(new ProducerRecord<>(topic, body), (metadata, failure) -> callback.accept(failure));
+        var _ = producer.send(new ProducerRecord<>(topic, body), (metadata, failure) -> callback.accept(failure));
     }
 
     @Override
@@ -68,7 +68,7 @@ final class KafkaThroughputClient implements ThroughputClient {
                 new ByteArrayDeserializer())) {
             consumer.subscribe(List.of(topic));
             poll(topic, count, () -> consumer.poll(TIMEOUT).count());
-            var unused = consumer.commitSync();
+            var _ = consumer.commitSync();
         }
     }
 

@@ -159,7 +159,7 @@ public final class KeysLoad {
                     .selector((message, partitions) -> partitions.get(partition))
                     .open()
                     .send(job(topic, "probe"));
-            int unused = take(starts);
+            var _ = take(starts);
         }
     }
 

@@ -64,7 +64,7 @@ public final class LatencyClient implements AutoCloseable {
             producer.send(new ProducerRecord<>(topic, new byte[0])).get();
             firstAcknowledgementMs = System.currentTimeMillis();
             consumer.assign(List.of(new TopicPartition(topic, 0)));
-            var unused = poll(1);
+            var _ = poll(1);
         } catch (InterruptedException | ExecutionException | RuntimeException e) {
             close();
             throw e;
@@ -115,7 +115,7 @@ public final class LatencyClient implements AutoCloseable {
             while (dueNs - System.nanoTime() > 0) {
                 LockSupport.parkNanos(dueNs - System.nanoTime());
             }
-            var unused = producer.send(new ProducerRecord<>(topic, body)); // a failed send shows as a missing record
+            var _ = producer.send(new ProducerRecord<>(topic, body)); // a failed send shows as a missing record
         }
     }
 

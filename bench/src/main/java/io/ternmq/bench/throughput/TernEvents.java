@@ -97,7 +97,7 @@ final class TernEvents implements AutoCloseable {
         var failure = new AtomicReference<@Nullable Throwable>();
         for (int i = 0; i < count && failure.get() == null; i++) {
             permits.acquire();
-            var unused = producer.sendAsync(messages.get(i % messages.size())).whenComplete((receipt, failed) -> {
+            var _ = producer.sendAsync(messages.get(i % messages.size())).whenComplete((receipt, failed) -> {
                 if (failed != null) {
                     failure.set(failed);
                 }

@@ -40,7 +40,7 @@ class MatrixTest {
                 send("delayed", "large", 500, 18),
                 new JsonLine().put("row", "fair").put("failure", "small: lost"));
 
-        var unused = table.add("kafka", ours, "Kafka", List.of(send("plain", "large", 1_000, 22)));
+        var _ = table.add("kafka", ours, "Kafka", List.of(send("plain", "large", 1_000, 22)));
 
         assertThat(table.hasFailures()).isTrue();
         assertThat(table.summary())

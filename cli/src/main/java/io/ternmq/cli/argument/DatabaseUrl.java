@@ -41,7 +41,7 @@ public final class DatabaseUrl {
         try {
             // Use a dummy URL for PostgreSQL, because its driver logs malformed URLs, including the password. The
             // engine validates the real URL.
-            var unused = DriverManager.getDriver(url.startsWith(POSTGRES) ? POSTGRES + "//host/database" : url);
+            var _ = DriverManager.getDriver(url.startsWith(POSTGRES) ? POSTGRES + "//host/database" : url);
         } catch (SQLException missing) {
             String kind = url.split(":", 3)[1];
             @Nullable String directory = System.getProperty(DRIVERS_PROPERTY);

@@ -46,7 +46,7 @@ public final class MessageTexts {
     /** @throws UsageException if the Java API would reject the id */
     public static void checkId(String option, String id) {
         try {
-            Message unused = Message.to("any").id(id);
+            var _ = Message.to("any").id(id);
         } catch (IllegalArgumentException invalid) {
             throw new UsageException(
                     option + String.valueOf(invalid.getMessage()).replaceFirst("^id", ""));

@@ -38,7 +38,7 @@ final class BenchLoad {
             return measure();
         }
         try (TernMQ client = clients.get()) {
-            Subscription unused = client.consumer(plan.group())
+            Subscription _ = client.consumer(plan.group())
                     .on(plan.topic(), this::onReceived)
                     .allocate(AllocationStrategies.average())
                     .concurrency(1)
@@ -85,7 +85,7 @@ final class BenchLoad {
         senders.forEach(LoadGenerator::stop);
         for (LoadGenerator sender : senders) {
             // This cannot block forever: every send completes within the request timeout.
-            boolean unused = sender.finish(Long.MAX_VALUE);
+            var _ = sender.finish(Long.MAX_VALUE);
         }
         return meters.result(seconds);
     }

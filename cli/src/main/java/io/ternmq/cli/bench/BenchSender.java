@@ -2,7 +2,6 @@ package io.ternmq.cli.bench;
 
 import io.ternmq.Message;
 import io.ternmq.Producer;
-import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
 import io.ternmq.cli.load.LoadGenerator;
 import java.nio.ByteBuffer;
@@ -22,11 +21,11 @@ record BenchSender(NanoClock clock, BenchPlan plan, Producer producer, BenchMete
         ByteBuffer.wrap(body).putLong(startNs);
         Message message = Message.to(plan.topic()).body(body);
         if (plan.inFlight() > 1) {
-            var unused = producer.sendAsync(message).whenComplete((receipt, error) -> onSent(startNs, error, whenDone));
+            var _ = producer.sendAsync(message).whenComplete((receipt, error) -> onSent(startNs, error, whenDone));
             return true;
         }
         try {
-            SendReceipt unused = producer.send(message);
+            var _ = producer.send(message);
             onSent(startNs, null, whenDone);
         } catch (TernMQException error) {
             onSent(startNs, error, whenDone);

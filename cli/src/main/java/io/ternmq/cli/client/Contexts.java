@@ -68,7 +68,7 @@ public record Contexts(Path directory) {
     }
 
     public void use(String name) {
-        var unused = options(name);
+        var _ = options(name);
         write(directory.resolve(CURRENT), name + "\n");
     }
 
@@ -78,7 +78,7 @@ public record Contexts(Path directory) {
     }
 
     public void delete(String name) {
-        var unused = options(name);
+        var _ = options(name);
         if (current().equals(Optional.of(name))) {
             useNone();
         }
@@ -104,7 +104,7 @@ public record Contexts(Path directory) {
         Path lock = directory.resolve("lock");
         synchronized (Contexts.class) {
             try (var channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-                var unused = channel.lock(); // closing the channel releases it
+                var _ = channel.lock(); // closing the channel releases it
                 return work.get();
             } catch (IOException unwritable) {
                 throw failure("lock", lock, unwritable);
@@ -163,7 +163,7 @@ public record Contexts(Path directory) {
 
     private static void remove(Path file) {
         try {
-            boolean unused = Files.deleteIfExists(file);
+            var _ = Files.deleteIfExists(file);
         } catch (IOException unwritable) {
             throw failure("delete", file, unwritable);
         }

@@ -114,7 +114,7 @@ final class AppendSender {
     }
 
     private void send(Partition partition, List<OutgoingMessage> batch) {
-        var unused = to.await(to.engine().writable(target)); // loads the route
+        var _ = to.await(to.engine().writable(target)); // loads the route
         inFlight.add(to.send(partition, batch));
     }
 

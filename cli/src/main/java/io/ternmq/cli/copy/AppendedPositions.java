@@ -98,7 +98,7 @@ final class AppendedPositions {
         });
         targets.forEach(partition -> advance(partition, positions));
         positions.forEach((group, offsets) -> {
-            long unused = definitions.commit(group, offsets);
+            var _ = definitions.commit(group, offsets);
         });
     }
 

@@ -73,7 +73,7 @@ public final class CopyEndpoint {
      * Waits until all sends have succeeded or failed. Before that, a read may miss messages that are still in flight.
      */
     void awaitSends() {
-        Object unused = await(sendsEnded);
+        var _ = await(sendsEnded);
     }
 
     /** Runs admin operations, and fails if a shard did not respond. */
@@ -88,7 +88,7 @@ public final class CopyEndpoint {
 
     /** Throws {@link io.ternmq.UnsupportedException} if the server is not a TernMQ server. */
     public void checkReachable() {
-        List<String> unused = admin(ServerAdmin::shards);
+        List<String> _ = admin(ServerAdmin::shards);
     }
 
     boolean can(Capability capability) {
@@ -168,7 +168,7 @@ public final class CopyEndpoint {
         int from = 0;
         for (int to = 1; to < batch.size(); to++) {
             if (batch.get(to).sentMs(0) != batch.get(from).sentMs(0) && !keepsBatchTimes(partition)) {
-                Object unused = await(sendAtomically(partition, batch.subList(from, to)));
+                var _ = await(sendAtomically(partition, batch.subList(from, to)));
                 from = to;
             }
         }

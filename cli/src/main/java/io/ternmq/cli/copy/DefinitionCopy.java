@@ -82,7 +82,7 @@ final class DefinitionCopy {
     }
 
     private void put(String topic, TopicAdmin.Change change) {
-        TopicView unused = to.admin(admin -> admin.topics().put(topic, change));
+        TopicView _ = to.admin(admin -> admin.topics().put(topic, change));
     }
 
     void set(String topic, TopicAdmin.Change settings) {
@@ -163,7 +163,7 @@ final class DefinitionCopy {
     }
 
     private void put(String group, GroupAdmin.Change change) {
-        GroupView unused = to.admin(admin -> admin.groups().put(group, change));
+        GroupView _ = to.admin(admin -> admin.groups().put(group, change));
     }
 
     private void attempt(String kind, String name, Runnable change) {

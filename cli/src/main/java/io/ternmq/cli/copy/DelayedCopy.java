@@ -59,7 +59,7 @@ final class DelayedCopy {
             duplicates.forEach(duplicate -> cancel(duplicate.handle()));
             // Refresh the listing. On a server, a timer and its duplicate share one handle, so the cancellation removed
             // both. This round must then resend the message.
-            Set<Duplicate> unused = list();
+            var _ = list();
         }
     }
 

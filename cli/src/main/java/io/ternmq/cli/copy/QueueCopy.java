@@ -199,7 +199,7 @@ public final class QueueCopy {
         boolean isSettled = false;
         for (int round = 0; round < ROUNDS_MAX && !isSettled; round++) {
             readTarget();
-            boolean unused = catchUp();
+            var _ = catchUp();
             for (CopySource.SourceGroup group : groups) {
                 Map<Partition, Long> offsets = committed(group);
                 resumes.put(group.name(), skipRetries(group, offsets));
@@ -336,7 +336,7 @@ public final class QueueCopy {
             retryTopics(group, groups).forEach((name, origin) -> {
                 for (Partition partition : sourcePartitions(name)) {
                     long from = sides.from().committed(group.name(), partition).orElse(0);
-                    long unused = sides.from().readFrom(partition, from, message -> {
+                    long _ = sides.from().readFrom(partition, from, message -> {
                         lackedSome[0] |= offerRetry(
                                 group.name(),
                                 partition,

@@ -174,7 +174,7 @@ final class RocketMqSource implements CopySource {
         for (int level = 1; level <= delays.length; level++) {
             long delayMs =
                     DurationText.parseStored(delays[level - 1]).orElseThrow().toMillis();
-            long unused = endpoint.readFrom(
+            long _ = endpoint.readFrom(
                     new Partition(LEVEL_TOPIC, broker, level - 1),
                     delivered.number(Integer.toString(level), 0),
                     message -> action.accept(delayed(message, message.storedAt().toEpochMilli() + delayMs)));

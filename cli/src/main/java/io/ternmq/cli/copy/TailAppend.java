@@ -172,7 +172,7 @@ public final class TailAppend {
         Writer writer = writers.computeIfAbsent(topic, first -> open(topic, comparison));
         // Cancelling by handle spares a job that a client schedules meanwhile, which a replacing send would remove.
         for (String handle : comparison.tail(topic).jobs.replacedBy(found.message(), found.timer() != null)) {
-            boolean unused = to.admin(
+            boolean _ = to.admin(
                     admin -> AdminException.runIfFound(() -> admin.timers().cancel(handle)));
         }
         if (found.timer() == null) {

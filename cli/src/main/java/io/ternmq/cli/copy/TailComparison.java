@@ -171,7 +171,7 @@ final class TailComparison {
         for (Partition partition : targetTopics.containsKey(topic)
                 ? to.partitions(topic, PartitionView::readable)
                 : List.<Partition>of()) {
-            long unused = to.readFrom(partition, firstOffset(to, partition, branchMs), message -> {
+            long _ = to.readFrom(partition, firstOffset(to, partition, branchMs), message -> {
                 if (!tail.match(message) && CopyMark.of(message) == null) {
                     tail.hasNewerMessages |= message.storedAt().toEpochMilli() > branchMs;
                     tail.jobs.addStored(message, branchMs);
@@ -182,7 +182,7 @@ final class TailComparison {
 
     private void readStored(Source source, String topic, Consumer<Found> visitor) {
         for (Partition partition : source.catalog().partitions(topic)) {
-            long unused = source.endpoint()
+            long _ = source.endpoint()
                     .readFrom(
                             partition,
                             firstOffset(source.endpoint(), partition, branchMs(source)),

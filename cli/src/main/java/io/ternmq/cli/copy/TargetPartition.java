@@ -91,7 +91,7 @@ final class TargetPartition {
     /** Reads the partition again, and returns the sum of the checksums of the selected copies. */
     long checksums(Predicate<CopyMark> isSelected) {
         long[] sum = {0};
-        long unused = target.readFrom(partition, begin, message -> {
+        long _ = target.readFrom(partition, begin, message -> {
             CopyMark mark = CopyMark.of(message);
             if (mark != null && isSelected.test(mark)) {
                 sum[0] += MessageContent.of(message).checksum(mark.position(), partition);

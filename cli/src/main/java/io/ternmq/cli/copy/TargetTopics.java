@@ -71,7 +71,7 @@ record TargetTopics(CopyEndpoint to, Keep keep, Consumer<String> notices) {
         if (!isCreated) {
             var change =
                     new TopicAdmin.Change(kind.perShard(sources.route(), brokers.size()), null, null, null, null, null);
-            TopicView unused = to.admin(admin -> admin.topics().put(topic, change));
+            TopicView _ = to.admin(admin -> admin.topics().put(topic, change));
         }
     }
 
@@ -115,7 +115,7 @@ record TargetTopics(CopyEndpoint to, Keep keep, Consumer<String> notices) {
         String problem = "";
         for (PartitionMap map : maps.toList()) {
             try {
-                var unused = to.admin(admin -> admin.topics().createWithMap(topic, map.count(), map.toString()));
+                var _ = to.admin(admin -> admin.topics().createWithMap(topic, map.count(), map.toString()));
                 return Optional.empty();
             } catch (AdminException rejection) {
                 if (rejection.kind() != AdminException.Kind.INVALID) {

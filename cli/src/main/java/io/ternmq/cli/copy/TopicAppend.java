@@ -170,7 +170,7 @@ public final class TopicAppend {
             });
         }
         for (Partition partition : to.partitions(target, PartitionView::readable)) {
-            long unused = to.readFrom(partition, 0, add.andThen(message -> noteJob(message, false)));
+            long _ = to.readFrom(partition, 0, add.andThen(message -> noteJob(message, false)));
         }
         return new HashMultiset(hashes.build());
     }

@@ -255,7 +255,7 @@ final class TopicCopy {
     /** Call before each send to the topic. */
     void prepareSend() {
         beforeWrite.run();
-        var unused = sides.to().await(sides.to().engine().writable(topic)); // loads the route
+        var _ = sides.to().await(sides.to().engine().writable(topic)); // loads the route
     }
 
     /** Sends one atomic batch at a time, so that a failure leaves no gap. */
@@ -268,7 +268,7 @@ final class TopicCopy {
             }
             List<OutgoingMessage> batch = messages.subList(from, to);
             prepareSend();
-            Object unused = sides.to().await(sides.to().send(partition, batch));
+            var _ = sides.to().await(sides.to().send(partition, batch));
         }
         target(partition).readBack(this::check);
         isReadBack = true;

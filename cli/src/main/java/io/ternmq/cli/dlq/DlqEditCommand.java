@@ -74,10 +74,10 @@ final class DlqEditCommand extends QueueCommand {
         }
         var edit = new MessageAdmin.Edit(isRetry ? null : topic, body.orElse(null), change.properties());
         if (isRetry) {
-            var unused = found.shard().admin().retry(group, dead.offsetId(), edit);
+            var _ = found.shard().admin().retry(group, dead.offsetId(), edit);
         } else {
             new OtherGroups(admin, group, context.err()).warnAbout(topic);
-            var unused = found.shard().admin().edit(group, dead.offsetId(), edit);
+            var _ = found.shard().admin().edit(group, dead.offsetId(), edit);
         }
         return printResult(
                 Fields.of("group", group, "offset", dead.offset(), "topic", topic, "id", dead.id()),

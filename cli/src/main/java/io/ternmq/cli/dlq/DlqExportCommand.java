@@ -38,7 +38,7 @@ final class DlqExportCommand extends QueueCommand {
         Selection selection = filter.selection(context, 0, !includesResolved);
         try (var format = new DecodingFormat(context, server, true)) {
             return server.administer(context, admin -> {
-                boolean unused = new DeadLetterPrinter(context, server.isDatabase(), format)
+                var _ = new DeadLetterPrinter(context, server.isDatabase(), format)
                         .print(DeadLetterShard.all(admin, group), selection, Long.MAX_VALUE, true, false);
                 return ExitStatus.OK;
             });

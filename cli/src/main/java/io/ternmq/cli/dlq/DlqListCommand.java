@@ -54,7 +54,7 @@ final class DlqListCommand extends QueueCommand {
         NameArguments.checkGroup(name);
         Selection selection = filter.selection(context);
         return server.administer(context, admin -> {
-            var unused = DeadLetterShard.all(admin, name);
+            var _ = DeadLetterShard.all(admin, name);
             DeadLetterTriage plan = PlanOptions.count(context, admin, name, null, selection, null);
             return context.print(common, PlanOptions.causes(plan.causes(), common.json()));
         });

@@ -47,7 +47,7 @@ final class DlqPurgeCommand extends QueueCommand {
             confirmation.requirePossible(context, "the dead letters of group '" + group + "'");
         }
         return server.administer(context, admin -> {
-            var unused = DeadLetterShard.all(admin, group);
+            var _ = DeadLetterShard.all(admin, group);
             List<DeadLetterAdmin.Span> spans =
                     plan.bounds == null ? admin.deadLetters().spans(group) : DeadLetterTriage.parseBounds(plan.bounds);
             long count = DeadLetterTriage.count(spans);

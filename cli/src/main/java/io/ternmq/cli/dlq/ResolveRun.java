@@ -87,7 +87,7 @@ final class ResolveRun {
     /** Throws if the target is wrong, as the plan of a filter does. */
     void checkTarget() {
         var nothing = new Selection(null, null, null, null, MessageQuery.Filter.ALL, Long.MAX_VALUE, true);
-        var unused = admin.deadLetters().count(group, resolution, nothing, List.of());
+        var _ = admin.deadLetters().count(group, resolution, nothing, List.of());
     }
 
     void resolve(DeadLetterTriage triage) {

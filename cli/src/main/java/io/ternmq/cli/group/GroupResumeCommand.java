@@ -30,7 +30,7 @@ final class GroupResumeCommand extends QueueCommand {
         NameArguments.checkGroup(group);
         return server.administer(context, admin -> {
             GroupView before = Lookups.group(admin, group);
-            GroupView unused = admin.groups().resume(before.name());
+            var _ = admin.groups().resume(before.name());
             return printResult(
                     Fields.of("group", group, "paused", false),
                     "group " + group + (before.consumeEnabled() ? " was not paused" : " is resumed"));

@@ -102,7 +102,7 @@ final class MessagePrinter {
     void awaitEnd() throws InterruptedException {
         signal.onStop(wakeUp::countDown);
         for (Optional<Duration> next = nextWait(); next.isPresent(); next = nextWait()) {
-            boolean unused = wakeUp.await(next.get().toNanos(), TimeUnit.NANOSECONDS);
+            var _ = wakeUp.await(next.get().toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
@@ -132,7 +132,7 @@ final class MessagePrinter {
         for (Optional<Duration> next = nextWait(); next.isPresent(); next = nextWait()) {
             List<M> messages = source.apply(next.get());
             if (messages != null) {
-                int unused = printAtMost(isPiped() ? PIPE_WRITE_BYTES : FILE_WRITE_BYTES, messages, format);
+                var _ = printAtMost(isPiped() ? PIPE_WRITE_BYTES : FILE_WRITE_BYTES, messages, format);
             }
         }
     }

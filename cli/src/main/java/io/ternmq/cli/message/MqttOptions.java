@@ -48,7 +48,7 @@ final class MqttOptions {
      */
     CliMqttClient connect(
             CommandContext context, ServerOptions server, @Nullable String topicProblem, List<String> unsupported) {
-        int unused = qos();
+        var _ = qos();
         if (topicProblem != null) {
             throw new UsageException(topicProblem);
         }

@@ -200,7 +200,7 @@ final class SubCommand extends QueueCommand {
         List<String> wanted = wantedTags();
         Predicate<MessageView> isWanted =
                 message -> wanted.isEmpty() || (message.tag() != null && wanted.contains(message.tag()));
-        int unused = server.administerPartly(context, admin -> {
+        int _ = server.administerPartly(context, admin -> {
             var browser = new TopicBrowser(admin, topic, !server.isDatabase());
             warnIfTopicMissing(admin, printer);
             if (startAt == StartAt.LATEST) {
@@ -233,7 +233,7 @@ final class SubCommand extends QueueCommand {
         int batchMax = NameEscaping.isReserved(NameEscaping.escape(topic)) ? 1 : batchMax(queue, printer);
 
         synchronized (printer) { // nothing is consumed before the first offsets are committed
-            Subscription unused = queue.consumer(name)
+            Subscription _ = queue.consumer(name)
                     .onBatch(topic, filter, batchMax, batch -> {
                         int count = printer.printConsumed(batch, format(views));
                         if (count < batch.size()) {

@@ -11,7 +11,6 @@ import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.ServerAdmin;
-import io.ternmq.admin.TopicView;
 import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.admin.common.PageSize;
 import io.ternmq.cli.command.Lookups;
@@ -81,7 +80,7 @@ final class TopicBrowser implements TopicListing {
     public List<PartitionView> existingPartitions() {
         List<PartitionView> all = partitions();
         if (all.isEmpty()) {
-            TopicView unused = Lookups.topic(admin, topic);
+            var _ = Lookups.topic(admin, topic);
         }
         return all;
     }

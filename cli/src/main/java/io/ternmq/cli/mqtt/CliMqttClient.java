@@ -118,7 +118,7 @@ public final class CliMqttClient implements AutoCloseable {
         inFlightMax = Math.min(IN_FLIGHT_MAX, Integer.parseInt(limits.getOrDefault(RECEIVE_MAXIMUM, "" + PACKET_IDS)));
         long pingMs = 500L * Integer.parseInt(limits.getOrDefault(SERVER_KEEP_ALIVE, "" + KEEP_ALIVE_S));
         if (pingMs > 0) {
-            var unused = threads.scheduleWithFixedDelay(
+            var _ = threads.scheduleWithFixedDelay(
                     () -> send(new MqttBytes().packet(PINGREQ << 4)), pingMs, pingMs, TimeUnit.MILLISECONDS);
         }
     }
@@ -246,7 +246,7 @@ public final class CliMqttClient implements AutoCloseable {
         flush();
         if (hasUnconfirmed) { // a no-op UNSUBSCRIBE: its response shows that the server has read all earlier packets
             send(new MqttBytes().number(nextPacketId()).code(0).text("#").packet(0xA2));
-            Packet unused = response();
+            var _ = response();
         }
     }
 
@@ -270,20 +270,23 @@ public final class CliMqttClient implements AutoCloseable {
         if (packet == null) {
             return null;
         }
-        if (packet.type() == PUBREL) {
-            send(new MqttBytes().number(packet.number()).packet(PUBCOMP << 4));
-        } else if (packet.type() == SUBACK) {
-            int unusedId = packet.number();
-            MqttBytes.Properties properties = packet.properties();
-            check("subscription", packet.code(), properties);
-            onSubscribed.run();
-        } else if (packet.type() == PUBLISH) {
-            int qos = (packet.first() >> 1) & 3;
-            String topic = packet.text();
-            int packetId = qos == 0 ? 0 : packet.number();
-            Map<String, String> properties = packet.properties().user();
-            byte[] body = packet.bytes(packet.body().remaining());
-            return new Incoming(topic, qos, (packet.first() & 1) != 0, properties, body, packetId);
+        switch (packet.type()) {
+            case PUBREL -> send(new MqttBytes().number(packet.number()).packet(PUBCOMP << 4));
+            case SUBACK -> {
+                int unusedId = packet.number();
+                MqttBytes.Properties properties = packet.properties();
+                check("subscription", packet.code(), properties);
+                onSubscribed.run();
+            }
+            case PUBLISH -> {
+                int qos = (packet.first() >> 1) & 3;
+                String topic = packet.text();
+                int packetId = qos == 0 ? 0 : packet.number();
+                Map<String, String> properties = packet.properties().user();
+                byte[] body = packet.bytes(packet.body().remaining());
+                return new Incoming(topic, qos, (packet.first() & 1) != 0, properties, body, packetId);
+            }
+            default -> {}
         }
         return null;
     }

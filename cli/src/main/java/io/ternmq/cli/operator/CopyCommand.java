@@ -282,7 +282,7 @@ final class CopyCommand extends LeafCommand {
     /** The final comparison lists the pending transactions, so a server that rejects this must fail the copy early. */
     private void requireTransactionAccess(CopySource catalog, Duration retryDuration) {
         try {
-            List<String> unused = retrying(retryDuration, catalog::undecided);
+            List<String> _ = retrying(retryDuration, catalog::undecided);
         } catch (InvalidRequestException rejected) {
             // Servers before version 0.6 have no error code for this, and advise options that this command lacks.
             if (!String.valueOf(rejected.getMessage()).contains("the server has no users")) {
@@ -297,7 +297,7 @@ final class CopyCommand extends LeafCommand {
 
     private List<CopyCount> run(QueueCopy copy, Duration retryDuration) throws IOException {
         loggedNs = nowNs();
-        boolean unused = retrying(retryDuration, () -> {
+        boolean _ = retrying(retryDuration, () -> {
             copy.findTopics();
             return copy.catchUp();
         });

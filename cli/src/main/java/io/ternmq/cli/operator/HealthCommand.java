@@ -78,7 +78,7 @@ final class HealthCommand extends QueueCommand {
             }
             if (server.isDatabase()) {
                 try (TernMQ queue = server.api(context, Map.of())) {
-                    var unused = queue.admin().problems(); // no server has sampled the groups for this process
+                    var _ = queue.admin().problems(); // no server has sampled the groups for this process
                     return EscapingAdmin.unescaped(
                             Awaiting.get(EngineMQ.engineOf(queue).health(), server.timeout()));
                 }

@@ -47,7 +47,7 @@ abstract class OutboxChanges extends OutboxCommand {
     }
 
     final int report(long count, List<String> missing) {
-        int unused = printResult(Fields.of(done, count, "missing", missing), done + " " + count + " messages");
+        var _ = printResult(Fields.of(done, count, "missing", missing), done + " " + count + " messages");
         return missing.isEmpty() ? ExitStatus.OK : ExitStatus.FAILED;
     }
 

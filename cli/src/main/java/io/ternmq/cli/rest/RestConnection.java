@@ -140,7 +140,7 @@ public final class RestConnection {
         Credentials login = pendingLogin;
         if (login != null) {
             String json = JsonText.line(Map.of("user", login.accessKey(), "password", login.secretKey()));
-            byte[] unused = send("/login", JSON, json.getBytes(StandardCharsets.UTF_8), false);
+            var _ = send("/login", JSON, json.getBytes(StandardCharsets.UTF_8), false);
             pendingLogin = null;
         }
         return send(path, type, body, isChange);

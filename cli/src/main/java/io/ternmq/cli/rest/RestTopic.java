@@ -8,7 +8,6 @@ import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.GroupAdmin;
-import io.ternmq.admin.GroupView;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.OffsetAdmin;
@@ -132,10 +131,10 @@ public final class RestTopic {
         Optional<OffsetAdmin.Reset> preview =
                 AdminException.ifFound(() -> admin.offsets().preview(group, end));
         if (preview.isEmpty()) {
-            GroupView unused = admin.groups().put(group, GroupAdmin.Change.NONE);
+            var _ = admin.groups().put(group, GroupAdmin.Change.NONE);
         }
         if (preview.stream().flatMap(reset -> reset.partitions().stream()).allMatch(each -> each.from() == null)) {
-            OffsetAdmin.Reset unused = admin.offsets().reset(group, end);
+            var _ = admin.offsets().reset(group, end);
         }
     }
 
@@ -193,7 +192,7 @@ public final class RestTopic {
 
     /** Acknowledges a message, or gives it back to its group. */
     public void settle(Leased message, boolean isConsumed) {
-        JsonObject unused = connection.post(
+        var _ = connection.post(
                 "/leases/" + RestConnection.encode(message.lease())
                         + (isConsumed ? "/acknowledge" : "/give-back?delay=0s"),
                 Map.of());

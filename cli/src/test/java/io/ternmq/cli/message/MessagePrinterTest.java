@@ -61,7 +61,8 @@ class MessagePrinterTest {
             printer.printUnconsumed(timeout -> page, (line, lines) -> lines.add(line));
 
             assertThat(out.toString().lines().toList())
-                    .isEqualTo(Stream.concat(page.stream(), page.stream())
+                    .isEqualTo(Stream.of(page, page)
+                            .flatMap(List::stream)
                             .limit(count)
                             .toList());
             assertThat(out.flushCount).isLessThan(30);

@@ -214,8 +214,7 @@ public final class TernConsole implements AutoCloseable {
         /** Spring Boot 3 pins Netty 4.1, on which Vert.x would fail with a linkage error. */
         private static void requireNetty() {
             try {
-                Class<?> unused =
-                        Class.forName("io.netty.channel.IoHandler", false, TernConsole.class.getClassLoader());
+                var _ = Class.forName("io.netty.channel.IoHandler", false, TernConsole.class.getClassLoader());
             } catch (ClassNotFoundException older) {
                 throw new IllegalStateException(
                         "console: Netty 4.1 on the class path (expected: 4.2; with Spring Boot 3, "

@@ -134,7 +134,7 @@ public final class BackupCatalog {
 
     private Optional<String> problem(BackupPiece piece) {
         try {
-            byte[] unused = piece.read(store);
+            var _ = piece.read(store);
             return Optional.empty();
         } catch (IOException e) {
             failed.add(piece);
@@ -170,7 +170,7 @@ public final class BackupCatalog {
      */
     @SuppressWarnings("try") // the resource is only held, as a lock
     public List<String> prune(int keep, @Nullable String history) throws IOException {
-        List<String> unused = select(store, null);
+        var _ = select(store, null);
         if (history != null) {
             Set<String> known = new TreeSet<>();
             list().stream()

@@ -84,8 +84,7 @@ final class BackupKey {
                 System.arraycopy(nonce, 0, sealed, to, NONCE_BYTES);
                 cipher.init(Cipher.ENCRYPT_MODE, fileKey, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce));
                 cipher.updateAAD(place(i, chunks));
-                int unused =
-                        cipher.doFinal(plain, from, Math.min(CHUNK_BYTES, length - from), sealed, to + NONCE_BYTES);
+                var _ = cipher.doFinal(plain, from, Math.min(CHUNK_BYTES, length - from), sealed, to + NONCE_BYTES);
             }
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has AES-GCM", e);
@@ -112,7 +111,7 @@ final class BackupKey {
                 cipher.init(Cipher.DECRYPT_MODE, fileKey, nonce);
                 cipher.updateAAD(place(i, chunks));
                 try {
-                    int unused = cipher.doFinal(sealed, from + NONCE_BYTES, bytes + TAG_BYTES, plain, to);
+                    var _ = cipher.doFinal(sealed, from + NONCE_BYTES, bytes + TAG_BYTES, plain, to);
                 } catch (AEADBadTagException corrupt) {
                     Arrays.fill(plain, to, to + bytes, (byte) 0);
                 }

@@ -41,7 +41,7 @@ public record BackupSettings(String destination, long intervalMs, int keep, long
         }
         try {
             if (!destination.isEmpty()) {
-                BackupStore unused = BackupStore.of(destination, () -> 0);
+                BackupStore _ = BackupStore.of(destination, () -> 0);
             }
         } catch (IllegalArgumentException invalid) {
             throw new IllegalArgumentException("backup." + invalid.getMessage(), invalid);

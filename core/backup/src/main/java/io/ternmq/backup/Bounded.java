@@ -22,7 +22,7 @@ public final class Bounded {
     /** Waits for the result for a limited time. The work continues after a timeout. */
     public static <T> T call(long timeoutMs, Callable<T> work) throws IOException {
         var task = new FutureTask<>(work);
-        Thread unused = start("tern-standby-call", task);
+        var _ = start("tern-standby-call", task);
         try {
             return task.get(timeoutMs, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {

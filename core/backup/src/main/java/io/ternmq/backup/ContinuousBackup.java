@@ -1,6 +1,5 @@
 package io.ternmq.backup;
 
-import io.ternmq.admin.BackupAdmin.Site;
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.problem.ProblemKind;
@@ -106,7 +105,7 @@ final class ContinuousBackup {
                 audit = new RoundAudit(new StoredRounds(auditedStore, now.history()));
             }
             onAudit(audit.check());
-            Site unused = owner.get()
+            var _ = owner.get()
                     .backups()
                     .follow(auditedStore.location(), StandbyReports.lowestLevel(auditedStore, state.clockMs()));
         } catch (IOException | RuntimeException e) {

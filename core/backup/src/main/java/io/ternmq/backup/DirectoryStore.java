@@ -257,7 +257,7 @@ final class DirectoryStore implements BackupStore {
             }
             byte[] bytes = new byte[(int) file.size()];
             for (int at = 0; at < bytes.length; at += TRANSFER_BYTES_MAX) {
-                int unused = file.read(ByteBuffer.wrap(bytes, at, Math.min(TRANSFER_BYTES_MAX, bytes.length - at)), at);
+                var _ = file.read(ByteBuffer.wrap(bytes, at, Math.min(TRANSFER_BYTES_MAX, bytes.length - at)), at);
             }
             return bytes;
         } catch (AccessDeniedException e) {

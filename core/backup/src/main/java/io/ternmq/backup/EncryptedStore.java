@@ -82,7 +82,7 @@ final class EncryptedStore implements BackupStore {
 
     @Override
     public Closeable lock(Claim claim) throws IOException {
-        BackupKey unused = key(); // fails before a directory is created
+        var _ = key(); // fails before a directory is created
         return files.lock(claim);
     }
 

@@ -50,7 +50,7 @@ final class FenceWatch {
         Fence fence = successor == null ? Fence.read(store, site.id()) : new Fence(site.id(), "", successor, "");
         if (fence != null) {
             hasFoundFence = true;
-            String unused = fence.apply(owner.get());
+            var _ = fence.apply(owner.get());
             isComplete = true;
             LOG.warn("A standby has replaced this site, which accepts no more sends. Restart it with --standby");
         }

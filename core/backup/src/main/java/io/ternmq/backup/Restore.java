@@ -367,7 +367,7 @@ public final class Restore {
                     throw new IOException("backup " + manifest.id() + " lacks a part of the log of shard " + number);
                 }
                 decisions = number == 0 ? CommitDecisions.of(opened) : decisions;
-                boolean unused = log.checkpointNow(log.lastTimeMs());
+                var _ = log.checkpointNow(log.lastTimeMs());
             }
         }
     }
@@ -450,7 +450,7 @@ public final class Restore {
             StoredBase base = shard.bases().get(i);
             try {
                 for (BackupPiece piece : base.pieces()) {
-                    byte[] unused = piece.read(store);
+                    var _ = piece.read(store);
                 }
                 problems.forEach(
                         problem -> warnings.add(problem + "; an older checkpoint was used, and nothing is lost"));
@@ -519,7 +519,7 @@ public final class Restore {
                 missing.addAll(SalvageReport.of(opened, directory, shard.clock(), lostTopics, lostOutcomes, decisions));
                 log.acceptCorruption();
             }
-            boolean unused = log.checkpointNow(log.lastTimeMs());
+            var _ = log.checkpointNow(log.lastTimeMs());
             lostOutcomes.hide();
             RestoredTransactions.end(opened, decisions);
             missing.addAll(lostTopics.rebuild());

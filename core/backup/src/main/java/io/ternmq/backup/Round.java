@@ -203,7 +203,7 @@ public record Round(boolean isComplete, int dataFormat, String keyFingerprint, L
                 read(in));
         require(part.begin >= 0 && part.end() >= 0 && part.cut >= 0);
         if (!part.clock.equals(SAME_CLOCK)) {
-            ClockHistory unused = ClockHistory.parse(part.clock);
+            var _ = ClockHistory.parse(part.clock);
         }
         return part;
     }

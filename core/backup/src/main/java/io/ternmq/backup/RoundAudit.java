@@ -88,7 +88,7 @@ final class RoundAudit {
         long backupMs = backup.shards().get(0).timeMs();
         boolean isAfterBackup = before != null && before.round().hasMoreThan(backup.cuts());
         try {
-            StoredRounds.Numbered unused = rounds.next(
+            var _ = rounds.next(
                     before == null ? number : before.number() + 1,
                     before == null ? backup.cuts() : before.round().endsAfter(backup.cuts()));
             return null;

@@ -1,7 +1,6 @@
 package io.ternmq.backup;
 
 import io.ternmq.admin.BackupAdmin;
-import io.ternmq.admin.BackupAdmin.Site;
 import io.ternmq.admin.ServerAdmin;
 import java.io.IOException;
 import java.util.Objects;
@@ -92,7 +91,7 @@ final class RoundUpload {
     private RoundWriter writer() throws IOException {
         if (writer == null) {
             BackupAdmin backups = owner.get().backups();
-            Site unused = backups.follow(store.location(), StandbyReports.lowestLevel(store, state.clockMs()));
+            var _ = backups.follow(store.location(), StandbyReports.lowestLevel(store, state.clockMs()));
             String history = Objects.requireNonNull(backups.status().history());
             writer = new RoundWriter(new StoredRounds(store, history), state::nowMs, isFenced, memberSinceMs);
             status = new Status(Phase.CLAIMING, history, 0, status.succeededMs, status.failure);

@@ -152,7 +152,7 @@ final class RoundsAsBackup implements BackupStore {
         long from = Math.max(
                 part.begin(), log.isEmpty() ? 0 : log.get(log.size() - 1).end());
         NavigableMap<Long, Boolean> begins = new TreeMap<>();
-        int unused = LogAssembler.takeWhile(part.logId(), part.begin(), part.entries(), entry -> {
+        int _ = LogAssembler.takeWhile(part.logId(), part.begin(), part.entries(), entry -> {
             if (entry.position() >= from
                     && (begins.isEmpty() || entry.beginsSegment() || entry.position() == part.cut())) {
                 begins.put(entry.position(), entry.beginsSegment());

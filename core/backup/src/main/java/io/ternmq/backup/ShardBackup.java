@@ -331,7 +331,7 @@ final class ShardBackup {
     private Tail tailOf(BackupPiece piece, long logId) throws IOException {
         var tail = new MutableReference<>(Tail.NONE);
         try {
-            int unused = LogAssembler.takeWhile(logId, piece.position(), piece.read(store), entry -> {
+            int _ = LogAssembler.takeWhile(logId, piece.position(), piece.read(store), entry -> {
                 tail.set(new Tail(entry.position(), Integer.toUnsignedLong(entry.checksum())));
                 return true;
             });

@@ -93,7 +93,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
             startContinuous(isInCluster ? nodeStartMs + shard.broker().timeAheadMs() : Long.MAX_VALUE);
         }
         if (settings.intervalMs() > 0) {
-            shard.adminExecutor().schedulePeriodic(checkMs(settings.intervalMs()), unused -> startIfDue());
+            shard.adminExecutor().schedulePeriodic(checkMs(settings.intervalMs()), _ -> startIfDue());
         }
     }
 
@@ -132,7 +132,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
     private synchronized void startIfDue() {
         long dueMs = Math.max(notBeforeMs, site.lastOwnBackupMs(0) + settings.intervalMs());
         if (isDue(shard.broker().timeMs(), dueMs, settings.intervalMs()) && !site.isFenced()) {
-            BackupStatus unused = start();
+            var _ = start();
         }
     }
 
@@ -401,7 +401,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
             return;
         }
         String id = idOf(destination);
-        boolean unused = new LoggedSettings(new ShardAccess(shard.broker())).change(edit -> {
+        boolean _ = new LoggedSettings(new ShardAccess(shard.broker())).change(edit -> {
             edit.requireSpace();
             edit.put(BackupPositions.KEY, BackupPositions.of(edit.table()).with(id, position, edit.nowMs()));
             return true;
@@ -427,7 +427,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
      * from an older version stays on their history.
      */
     private void identifyFirstTimeline() {
-        boolean unused = new LoggedSettings(new ShardAccess(shard.broker())).change(edit -> {
+        boolean _ = new LoggedSettings(new ShardAccess(shard.broker())).change(edit -> {
             boolean isNew = edit.table().get(BackupHistory.RESTORE_ID) == null
                     && edit.table().get(SiteState.LAST_BACKUP) == null;
             if (isNew) {

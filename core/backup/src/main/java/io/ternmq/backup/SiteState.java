@@ -105,7 +105,7 @@ public record SiteState(LocalShard shard) {
     /** Begins the next timeline, unless the site has already left the history of this name. */
     void leaveHistory(String name) {
         long logId = shard.broker().shard().logId();
-        boolean unused = new LoggedSettings(new ShardAccess(shard.broker())).change(edit -> {
+        boolean _ = new LoggedSettings(new ShardAccess(shard.broker())).change(edit -> {
             var current = new BackupHistory(logId, edit.table().getOrDefault(BackupHistory.RESTORE_ID, ""));
             boolean isCurrent = current.name().equals(name);
             if (isCurrent) {

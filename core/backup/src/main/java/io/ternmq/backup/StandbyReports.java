@@ -21,7 +21,7 @@ public final class StandbyReports {
         String name = prefix + TimeUnit.MILLISECONDS.toDays(nowMs) + "-" + level;
         Set<String> earlier = new HashSet<>(store.list(prefix).keySet());
         if (!earlier.remove(name)) {
-            boolean unused = store.create(name, new byte[0]);
+            var _ = store.create(name, new byte[0]);
         }
         if (!earlier.isEmpty()) {
             store.delete(earlier);

@@ -189,7 +189,7 @@ public record StoredRounds(BackupStore store, String history) {
      */
     public void reportGap(long number) {
         try {
-            boolean unused = store.create(gapPrefix() + digits(number), new byte[0]);
+            var _ = store.create(gapPrefix() + digits(number), new byte[0]);
         } catch (IOException readOnly) {
             // The caller reports the gap to the operator too.
         }

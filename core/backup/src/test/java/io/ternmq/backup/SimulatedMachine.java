@@ -97,7 +97,7 @@ public final class SimulatedMachine implements AutoCloseable {
             try {
                 if (node == started && backup.mayBackUp()) {
                     long startMs = time.nowMs();
-                    BackupWriter.Result unused = node.backUp(store, 3);
+                    var _ = node.backUp(store, 3);
                     new SiteState(node.local()).onOwnBackup(startMs);
                 }
             } catch (IOException failed) {
@@ -154,7 +154,7 @@ public final class SimulatedMachine implements AutoCloseable {
         Executor workers = work -> time.after(1, () -> {
             if (isAlive.getAsBoolean()) {
                 work.run();
-                long unused = step();
+                var _ = step();
             }
         });
         standby = Standby.open(

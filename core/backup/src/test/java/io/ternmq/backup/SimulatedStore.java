@@ -48,7 +48,7 @@ public final class SimulatedStore implements BackupStore {
             throw new IOException("the store is down");
         }
         if (stalls && random.nextBoolean()) {
-            T unused = effect.run(); // only the response is lost, and the client repeats the request
+            var _ = effect.run(); // only the response is lost, and the client repeats the request
         }
         if (stalls || (time.mayWait() && random.nextInt(10) == 0)) {
             time.pass(stalls ? STALL_MS : random.nextInt(60));
@@ -114,7 +114,7 @@ public final class SimulatedStore implements BackupStore {
     @Override
     public void put(String name, byte[] bytes, int length) throws IOException {
         notFoundUntilMs.remove(name);
-        byte[] unused = request(() -> files.put(name, Arrays.copyOf(bytes, length)));
+        byte[] _ = request(() -> files.put(name, Arrays.copyOf(bytes, length)));
     }
 
     @Override
@@ -125,6 +125,6 @@ public final class SimulatedStore implements BackupStore {
 
     @Override
     public void delete(Collection<String> names) throws IOException {
-        boolean unused = request(() -> files.keySet().removeAll(Set.copyOf(names)));
+        boolean _ = request(() -> files.keySet().removeAll(Set.copyOf(names)));
     }
 }

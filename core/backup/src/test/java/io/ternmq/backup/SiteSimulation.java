@@ -291,7 +291,7 @@ final class SiteSimulation implements AutoCloseable {
         try {
             var catalog = new BackupCatalog(operatorsStore());
             List<BackupCatalog.Checked> backups = catalog.verify(null, bytes -> {});
-            boolean unused = catalog.markCorrupt();
+            var _ = catalog.markCorrupt();
             return backups.stream().allMatch(backup -> backup.problems().isEmpty());
         } catch (IOException failure) {
             return false;
@@ -416,7 +416,7 @@ final class SiteSimulation implements AutoCloseable {
         if (isKilled) {
             first.close();
         }
-        Promotion.Result unused = promoteHealthy(oneOf(standbys), Promotion.Mode.NORMAL);
+        var _ = promoteHealthy(oneOf(standbys), Promotion.Mode.NORMAL);
         first.store.isDown = false;
         if (isKilled && random.nextBoolean()) {
             first.serve(true);
@@ -464,7 +464,7 @@ final class SiteSimulation implements AutoCloseable {
         }
         assertHas("the promoted site", standby.keys(), sent.keySet());
         time.pass(2_000);
-        boolean unused = verify();
+        var _ = verify();
         time.pass(ContinuousBackup.AUDIT_MS + 2 * SiteTiming.SILENCE_MS);
     }
 
@@ -476,7 +476,7 @@ final class SiteSimulation implements AutoCloseable {
             first.close();
         }
         SimulatedMachine lost = standbys.get(0);
-        CompletableFuture<Promotion.Result> unused = lost.standby().promote(Promotion.Mode.NORMAL);
+        var _ = lost.standby().promote(Promotion.Mode.NORMAL);
         assertThat(time.passUntil(
                         5_000, () -> !files.subMap("fence-", "fence-~").isEmpty()))
                 .isTrue();

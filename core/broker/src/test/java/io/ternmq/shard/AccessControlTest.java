@@ -278,7 +278,7 @@ class AccessControlTest {
     }
 
     private void put(String name, AccountChange change) {
-        var unused = ask(adminService -> adminService.accounts().put(name, change, AccountAdmin.Mode.PUT));
+        var _ = ask(adminService -> adminService.accounts().put(name, change, AccountAdmin.Mode.PUT));
     }
 
     private <T> T ask(Function<AdminService, T> request) {

@@ -8,7 +8,6 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.record.QueuesTrimmed;
 import java.util.ArrayList;
@@ -57,7 +56,7 @@ class IdLookupTest {
         // Deduplication skips messages inside a range, and writes control records between the others.
         Map<String, String> attributes =
                 seed % 2 == 0 ? Map.of() : Map.of(TopicSetting.DEDUPLICATION_WINDOW.key(), "10m");
-        Topic unused = shard.ask(ShardFixture.put(TOPIC, 1, attributes));
+        var _ = shard.ask(ShardFixture.put(TOPIC, 1, attributes));
         for (int batch = 0; batch < 12; batch++) {
             List<Map<String, String>> messages = new ArrayList<>();
             int number = random.nextInt(1_000);

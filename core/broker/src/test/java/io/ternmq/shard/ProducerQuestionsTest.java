@@ -127,7 +127,7 @@ class ProducerQuestionsTest {
         membership.joinProducers(new Member("p1", "JAVA", 0, failing, Principal.OWNER), "producers");
         ShardFixture shard = new ShardFixture(() -> DiskDirectory.open(folder), LogSettings.defaults());
         shard.topic("orders", 1);
-        var unused = shard.prepare("orders", "x".repeat(BODY_BYTES));
+        var _ = shard.prepare("orders", "x".repeat(BODY_BYTES));
         shard.advance(TransactionSettings.DEFAULT.timeoutMs() + TransactionSettings.DEFAULT.checkIntervalMs());
         HalfMessage half = shard.questions.get(0);
 

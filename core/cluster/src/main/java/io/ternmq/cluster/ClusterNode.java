@@ -387,7 +387,7 @@ public final class ClusterNode implements AutoCloseable {
     public boolean transferLeadership() {
         state.stop();
         try {
-            boolean unused = loop.awaitEnd();
+            var _ = loop.awaitEnd();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -372,7 +372,7 @@ final class ClassicGroup implements GroupMachine, ClassicRequests {
 
     @Override
     public void heartbeat(MemberRef who, int memberGeneration, long nowMs) {
-        Session unused = findCurrent(who, memberGeneration, nowMs);
+        var _ = findCurrent(who, memberGeneration, nowMs);
         if (phase == Phase.PREPARING_REBALANCE) {
             throw GroupException.rebalancing();
         }
@@ -393,7 +393,7 @@ final class ClassicGroup implements GroupMachine, ClassicRequests {
 
     @Override
     public void checkCommit(AdmitCommit commit, long nowMs) {
-        Session unused = findCurrent(commit.member(), commit.epoch(), nowMs);
+        var _ = findCurrent(commit.member(), commit.epoch(), nowMs);
         if (phase == Phase.COMPLETING_REBALANCE) {
             throw GroupException.rebalancing();
         }

@@ -41,7 +41,7 @@ final class ConsumerFormat {
         return assignment.length > 0
                 && read("assignment", assignment, in -> {
                     skip(in, Short.BYTES);
-                    var unused = partitions(in);
+                    var _ = partitions(in);
                     return in.getInt() > 0;
                 });
     }

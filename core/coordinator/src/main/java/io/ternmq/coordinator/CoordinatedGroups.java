@@ -75,7 +75,7 @@ public final class CoordinatedGroups {
     public <T> void call(Caller caller, GroupRequest<T> request, Consumer<GroupReply<T>> result) {
         String group = request.group();
         if (group == null || isValid(group, result)) {
-            var unused = router.metadata()
+            var _ = router.metadata()
                     .call(
                             caller,
                             request,
@@ -177,8 +177,7 @@ public final class CoordinatedGroups {
                         batch.report(index -> errorOfCommit(rejection), errors);
                         countdown.arrive();
                     });
-            var unused =
-                    router.shard(shard).call(caller, new StoreGroupOffsets(group, batch.offsets, isManaging), callback);
+            var _ = router.shard(shard).call(caller, new StoreGroupOffsets(group, batch.offsets, isManaging), callback);
         });
         countdown.arrive();
     }
@@ -226,7 +225,7 @@ public final class CoordinatedGroups {
                         failures.add(rejection);
                         countdown.arrive();
                     });
-            var unused = router.shard(shard).call(caller, request, callback);
+            var _ = router.shard(shard).call(caller, request, callback);
         }
         countdown.arrive();
     }

@@ -110,7 +110,7 @@ public final class Coordinator implements AutoCloseable {
     /** Throws unless the client may join the group. Auto-creates the group. */
     void admit(Client client, String group) {
         client.principal().requireReceive(group);
-        GroupConfig unused = rules.group(client::owner, group);
+        GroupConfig _ = rules.group(client::owner, group);
     }
 
     /** Like {@link #admit}, for a member. If its group was deleted, it finds out that it is no member any more. */
@@ -126,7 +126,7 @@ public final class Coordinator implements AutoCloseable {
     }
 
     void createIfMissing(Client client, String group) {
-        GroupConfig unused = rules.find(client::owner, group);
+        GroupConfig _ = rules.find(client::owner, group);
     }
 
     Map<String, GroupState> list(Principal principal) {
@@ -207,7 +207,7 @@ public final class Coordinator implements AutoCloseable {
             if (!isClosed && deadlineMs <= nowMs && deadlines.replace(group, deadlineMs, nowMs + Decision.RETRY_MS)) {
                 Step<Boolean> expire =
                         (stored, reply, timeMs) -> stored.machine().expire(timeMs);
-                boolean unused = broker.shard().submit(new Transition<>(group, expire, null).command());
+                var _ = broker.shard().submit(new Transition<>(group, expire, null).command());
             }
         });
         scheduleTick();
@@ -368,7 +368,7 @@ public final class Coordinator implements AutoCloseable {
                 discard("the group was deleted");
                 group = new StoredGroup(
                         name, decision, topics, shard.memory().newCharge(MemoryUse.SUBSCRIPTIONS), initialDelayMs);
-                boolean unused = group.refresh(decision);
+                var _ = group.refresh(decision);
                 groups.put(name, group);
             }
             return group;

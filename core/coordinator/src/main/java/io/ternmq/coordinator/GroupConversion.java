@@ -48,7 +48,7 @@ final class GroupConversion {
             if (needsOwnAssignor(protocolType, member)) {
                 return false;
             }
-            var unused = ConsumerFormat.owned(member);
+            var _ = ConsumerFormat.owned(member);
             return true;
         } catch (GroupException unknownFormat) {
             return false;

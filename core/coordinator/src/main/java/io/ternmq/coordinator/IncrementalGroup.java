@@ -242,7 +242,7 @@ final class IncrementalGroup implements GroupMachine {
         GroupLimits.requireId("instance id", request.member().instanceId());
         GroupLimits.requireId("rack", request.rack());
         if (request.assignor() != null) {
-            Assignor unused = Assignor.named(request.assignor());
+            var _ = Assignor.named(request.assignor());
         }
         boolean isComplete = request.rebalanceTimeoutMs() >= 0 && (request.topics() != null || request.regex() != null);
         if (request.epoch() == JOIN && !isComplete) {

@@ -60,7 +60,7 @@ public final class PendingOffsets {
         Map<StateKey<PendingOffset>, PendingOffset> all = new HashMap<>();
         stored(decision, transaction).forEach((key, pending) -> {
             if (pending.number() < transaction.number()) {
-                long unused = rows.delete(key);
+                var _ = rows.delete(key);
             } else {
                 all.put(key, pending);
             }
@@ -109,7 +109,7 @@ public final class PendingOffsets {
         Map<String, List<QueueOffset>> byGroup = new TreeMap<>();
         stored(decision, transaction).forEach((key, pending) -> {
             if (pending.number() <= transaction.number()) {
-                long unused = rows.delete(key);
+                var _ = rows.delete(key);
             }
             if (pending.number() == transaction.number() && isCommit) {
                 byGroup.computeIfAbsent(key.name(1), group -> new ArrayList<>())
@@ -123,8 +123,7 @@ public final class PendingOffsets {
         });
         rows.append(true);
         byGroup.forEach((group, offsets) -> {
-            var unused =
-                    new ShardOffsets.StoreGroupOffsets(group, offsets, true).decide(decision, Principal.OWNER, true);
+            var _ = new ShardOffsets.StoreGroupOffsets(group, offsets, true).decide(decision, Principal.OWNER, true);
         });
     }
 

@@ -208,7 +208,7 @@ final class StoredGroup {
         GroupState state = machine.state();
         if (!state.equals(storedState)) {
             groupRow = state;
-            long unused = rows.put(CoordinatedMembers.GROUP_STATE.key(name), groupRow);
+            var _ = rows.put(CoordinatedMembers.GROUP_STATE.key(name), groupRow);
         }
         if (rowBytes > GroupLimits.STORED_BYTES_MAX) {
             throw new RejectedException(

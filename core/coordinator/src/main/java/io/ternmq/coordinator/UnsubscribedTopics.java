@@ -89,7 +89,7 @@ final class UnsubscribedTopics {
 
     /** The next period repeats a write that has failed. */
     private void write(Consumer<Decision> change) {
-        boolean unused = shard.broker().shard().submit(StateCommand.write(Outcome.<Boolean>ignored(), decision -> {
+        boolean _ = shard.broker().shard().submit(StateCommand.write(Outcome.<Boolean>ignored(), decision -> {
             decision.requireSpace(Decision.RECORDS_BYTES);
             change.accept(decision);
             return true;

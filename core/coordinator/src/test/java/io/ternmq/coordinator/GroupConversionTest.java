@@ -145,7 +145,7 @@ class GroupConversionTest {
                     null,
                     Map.of(topics.partitions("a").get(0).topicId(), owned));
             List<GroupReply<RenewedMember>> replies = new ArrayList<>();
-            String unused = ((IncrementalGroup) group).heartbeat(request, List.of(), origin(), replies::add, nowMs);
+            String _ = ((IncrementalGroup) group).heartbeat(request, List.of(), origin(), replies::add, nowMs);
             finishAssignment();
             RenewedMember renewed = Objects.requireNonNull(replies.get(0).value());
             id = renewed.memberId();
@@ -164,7 +164,7 @@ class GroupConversionTest {
 
         void stop() {
             if (instanceId == null) {
-                var unused = group.leave(List.of(ref()), nowMs);
+                var _ = group.leave(List.of(ref()), nowMs);
             } else if (kind == Kind.INCREMENTAL && epoch > 0) {
                 renew(-2);
             }

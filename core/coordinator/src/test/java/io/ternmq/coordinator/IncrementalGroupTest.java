@@ -78,8 +78,7 @@ class IncrementalGroupTest {
                     subscription,
                     null,
                     reported);
-            String unused =
-                    group.heartbeat(request, List.of(), new MemberOrigin("client", "host:1", "unused"), reply, nowMs);
+            var _ = group.heartbeat(request, List.of(), new MemberOrigin("client", "host:1", "unused"), reply, nowMs);
         }
 
         /** It takes new partitions at once, and gives up the old ones only in {@link #revoke}. */
@@ -127,7 +126,7 @@ class IncrementalGroupTest {
         void restart(boolean isClean) {
             forget();
             if (isClean && isKnown()) {
-                RenewedMember unused = send(instanceId == null ? -1 : -2);
+                var _ = send(instanceId == null ? -1 : -2);
             }
             id = "m" + ids++;
         }
@@ -304,7 +303,7 @@ class IncrementalGroupTest {
         before.heartbeat(false);
         assertFails(GroupError.UNRELEASED_INSTANCE_ID, () -> after.send(0));
 
-        RenewedMember unused = before.send(-2);
+        var _ = before.send(-2);
         after.heartbeat(false);
 
         assertThat(after.owned).hasSize(4);

@@ -305,7 +305,7 @@ public final class CommitLog implements AutoCloseable {
         unread = outcome.unread();
         bounds.deleted(bounds.deleted().with(0, files.startPosition()));
         deferredDeletion.resume(bounds.deleted());
-        boolean unused = deferredDeletion.retireAtOnce(retention.policy());
+        var _ = deferredDeletion.retireAtOnce(retention.policy());
         bounds.commit(end);
         if (report.tornBytes() > 0) {
             listener.onTornTailTruncated(end, report.tornBytes());
@@ -590,7 +590,7 @@ public final class CommitLog implements AutoCloseable {
             entries.closeEntry();
         }
         if (entries.closedBytes() >= spillBytes) {
-            boolean unused = spill(); // if the disk is full now, the write is retried at the end of the batch
+            var _ = spill(); // if the disk is full now, the write is retried at the end of the batch
         }
     }
 
@@ -806,7 +806,7 @@ public final class CommitLog implements AutoCloseable {
         if (deferredDeletion.waitsForCheckpoint() && !hasHeadroom(bytes.remaining())) {
             // A replica cannot reject entries, and once its disk is full, it cannot write the checkpoint that frees it.
             bounds.commit(endPosition()); // a retried write may have moves, which must settle first
-            boolean unused = checkpointNow(lastTimeMs());
+            var _ = checkpointNow(lastTimeMs());
         }
         if (applier == null) {
             applier = new ReplicatedEntryApplier(
@@ -875,7 +875,7 @@ public final class CommitLog implements AutoCloseable {
         try {
             long count = Math.min(available, segment.end() - position);
             bytes.limit((int) Math.min(bytes.limit(), bytes.position() + count));
-            int unused = segment.file().read(bytes, position - segment.begin());
+            var _ = segment.file().read(bytes, position - segment.begin());
             return segment.begin();
         } finally {
             segment.release();

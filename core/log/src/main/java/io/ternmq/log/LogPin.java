@@ -303,7 +303,7 @@ public final class LogPin implements AutoCloseable {
                         "checkpoint: " + position + ", offset " + offset + " (expected: within one that is pinned)");
             }
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(bytesMax, file.size() - offset));
-            int unused = file.read(bytes, offset);
+            var _ = file.read(bytes, offset);
             return bytes.array();
         });
     }

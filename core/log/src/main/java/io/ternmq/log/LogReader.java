@@ -118,7 +118,7 @@ public final class LogReader {
      */
     public void visitEntry(long position, ReadScratch scratch, Consumer<EntryView> visitor) {
         ReadScratch nested = scratch.nested();
-        ReadStatus unused = readWithRetry(position, nested, segment -> {
+        ReadStatus _ = readWithRetry(position, nested, segment -> {
             long limit = Math.min(segment.end(), bounds.committedPosition());
             if (entryLocator.find(segment, position, limit, nested) == EntryLocator.Found.NO_ENTRY) {
                 reportNoEntry(position);
@@ -129,6 +129,7 @@ public final class LogReader {
         });
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     private ReadResult read(
             int queueNo,
             long fromOffset,
@@ -212,6 +213,7 @@ public final class LogReader {
      * @param fromOffset within the queue's range
      * @param endPosition the selection stops at the first matching record that ends after this position
      */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     public ReadResult locate(
             int queueNo,
             long fromOffset,
@@ -320,7 +322,7 @@ public final class LogReader {
             span.expect(entries.offset(i));
             int index = span.readOne(position, size, entries.crc(i));
             if (index == SpanReader.UNREADABLE) {
-                long unused = span.acquire(position);
+                var _ = span.acquire(position);
                 index = span.readOne(position, size, entries.crc(i));
             }
             if (index == SpanReader.UNREADABLE) {
@@ -451,7 +453,7 @@ public final class LogReader {
             }
             return true;
         };
-        boolean unused = readAt(position, sink, scratch);
+        var _ = readAt(position, sink, scratch);
         return hashes.toLongArray();
     }
 
@@ -463,7 +465,7 @@ public final class LogReader {
      * @param position a position from the key index
      */
     void readSharingKey(long position, RecordSink sink, ReadScratch scratch) {
-        ReadStatus unused = readWithRetry(position, scratch, segment -> {
+        ReadStatus _ = readWithRetry(position, scratch, segment -> {
             long limit = Math.min(segment.end(), bounds.committedPosition());
             switch (entryLocator.find(segment, position, limit, scratch)) {
                 case MESSAGE, DAMAGED_MESSAGE -> deliverSharingKey(scratch, sink);
@@ -496,10 +498,10 @@ public final class LogReader {
                 continue;
             }
             if (!isValid) {
-                long unused = reportDamaged(entry);
+                var _ = reportDamaged(entry);
                 return;
             }
-            boolean unused = deliver(scratch, i, sink);
+            var _ = deliver(scratch, i, sink);
         }
     }
 

@@ -41,7 +41,7 @@ final class MarkerFilter {
     /** Ends the read, and returns where the next one continues: at a marker that the sink lacks, if there is one. */
     long finish(long fromOffset, long nextOffset, ReadResult.End end) {
         if (hasMessages || !isInRemovedRange || end == ReadResult.End.QUEUE_END || pendingOffset == fromOffset) {
-            boolean unused = flush();
+            var _ = flush();
         }
         return Math.min(pendingOffset, nextOffset);
     }

@@ -77,6 +77,7 @@ final class QueueRead {
     }
 
     /** Without a filter, no more index entries are needed than messages were requested. */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     int copyCountMax() {
         return filter == TagFilter.ALL ? Math.max(1, limits.countMax() - count) : Integer.MAX_VALUE;
     }
@@ -120,6 +121,7 @@ final class QueueRead {
         return !isFull(bytes, count, 1);
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     private boolean matches(IndexEntries entries, int i) {
         return entries.size(i) > 0
                 && (filter == TagFilter.ALL || filter.matches(entries.tagHash(i)))
@@ -205,7 +207,7 @@ final class QueueRead {
             }
             end = position + entries.storedBytes(i);
         }
-        boolean unused = spans.read(batchPosition, (int) (end - batchPosition));
+        var _ = spans.read(batchPosition, (int) (end - batchPosition));
     }
 
     private boolean isWanted(IndexEntries entries, int i) {
@@ -290,7 +292,7 @@ final class QueueRead {
         if (!oneByOne) {
             return spans.indexOf(position, entries.indexedSize(i), entries.crc(i));
         }
-        long unused = spans.acquire(position);
+        var _ = spans.acquire(position);
         return spans.readOne(position, entries.indexedSize(i), entries.crc(i));
     }
 }

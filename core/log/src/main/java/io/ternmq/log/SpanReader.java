@@ -210,7 +210,7 @@ final class SpanReader {
             return CORRUPT;
         }
         if (!holds(position, IndexedSize.storedBytes(size))) {
-            long unused = acquire(position);
+            var _ = acquire(position);
             if (!read(position, IndexedSize.storedBytes(size))) {
                 return UNREADABLE;
             }
@@ -279,7 +279,7 @@ final class SpanReader {
         if (!reportAndAwait(begin, bytes, "cannot be read: " + (problem == null ? "" : problem.getMessage()))) {
             return skipBatchIfUnreadable(UNREADABLE, begin);
         }
-        long unused = acquire(position);
+        var _ = acquire(position);
         return skipBatchIfUnreadable(readOne(position, size, crc), begin);
     }
 
@@ -381,7 +381,7 @@ final class SpanReader {
         if (missing || !reportAndAwait(position, bytes, record + " does not match its checksum, size or position")) {
             return CORRUPT;
         }
-        long unused = acquire(spanBegin);
+        var _ = acquire(spanBegin);
         if (read(spanBegin, requestedBytes) && isValid(index, position, size, crc)) {
             return index;
         }
@@ -392,7 +392,7 @@ final class SpanReader {
     private int verifyBase(long position, int size) {
         DeltaExpander deltas = scratch.deltas();
         if (!deltas.hasBase() && deltas.basePosition() >= spanBegin) {
-            boolean unused = deltas.loadBase(scratch.view(), (int) (deltas.basePosition() - spanBegin));
+            var _ = deltas.loadBase(scratch.view(), (int) (deltas.basePosition() - spanBegin));
         }
         int result = deltas.hasBase() ? 0 : readBase(position);
         if (result == CORRUPT && reportAndAwait(deltas.basePosition(), deltas.baseBytesMax(), DeltaExpander.BAD_BASE)) {

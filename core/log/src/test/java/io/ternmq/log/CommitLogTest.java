@@ -178,7 +178,7 @@ class CommitLogTest {
 
     private void workInBackground() {
         do {
-            int unused = fixture.log.workOnCheckpoint(fixture.clock.time());
+            var _ = fixture.log.workOnCheckpoint(fixture.clock.time());
             fixture.maintain();
         } while (fixture.log.isCheckpointing());
     }

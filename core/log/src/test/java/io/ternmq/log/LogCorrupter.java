@@ -4,6 +4,7 @@ import io.ternmq.log.recovery.LogDump;
 import io.ternmq.log.segment.Segment;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -39,7 +40,7 @@ final class LogCorrupter {
         String path = pathOf(position);
         fixture.disk.flipBit(path, position - beginOf(path), random.nextInt(8));
         fixture.reports.add("flipped at " + position);
-        return new HashSet<>(entries.get(hit).numbers());
+        return Set.copyOf(entries.get(hit).numbers());
     }
 
     /** Returns the numbers of the records on the page that is now unreadable; empty if there is no such page. */
@@ -68,7 +69,7 @@ final class LogCorrupter {
                 hit.addAll(entries.get(i).numbers());
             }
         }
-        return hit;
+        return Collections.unmodifiableSet(hit);
     }
 
     /** Makes all pages readable again. */

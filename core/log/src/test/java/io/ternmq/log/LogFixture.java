@@ -160,7 +160,7 @@ public final class LogFixture {
     public void control(long value) {
         log.beginBatch(clock.time());
         log.beginCommand();
-        long unused = appendControl(TestState.KIND, value);
+        var _ = appendControl(TestState.KIND, value);
         log.endCommand();
         commit();
     }
@@ -184,7 +184,7 @@ public final class LogFixture {
     public void trim(long position) {
         log.beginBatch(clock.time());
         log.beginCommand();
-        long unused = appendControl(TestState.TRIM_KIND, position);
+        var _ = appendControl(TestState.TRIM_KIND, position);
         log.endCommand();
         commit();
     }

@@ -39,7 +39,7 @@ class ReplicatedEntryTest {
         follower.disk.flipBit("log/" + Segment.name(0), EntryLayout.CHECKSUM, 0);
         LogFixture later = new LogFixture(2).open();
         later.clock.advance(1);
-        long unused = later.send(0, 0);
+        var _ = later.send(0, 0);
         ByteBuffer newer = entries(later);
 
         assertThat(follower.log.appendReplicated(entries(withMessages(0, 2)))).isTrue();
@@ -49,7 +49,7 @@ class ReplicatedEntryTest {
     private static LogFixture withMessages(long first, int count) {
         LogFixture fixture = new LogFixture(1).open();
         for (int i = 0; i < count; i++) {
-            long unused = fixture.send(0, first + i);
+            var _ = fixture.send(0, first + i);
         }
         return fixture;
     }

@@ -243,7 +243,7 @@ final class StoredBatchSimulation {
     /** Only the leader has a cache, so that both paths meet the model. */
     private void replicate() throws IOException {
         leader.log.cache().limitTo(() -> 256 << 10);
-        boolean unused = leader.log.cache().offers(0);
+        var _ = leader.log.cache().offers(0);
         var bytes = ByteBuffer.allocate((int) (leader.log.endPosition() - follower.log.endPosition()));
         while (leader.log.copyBytes(follower.log.endPosition(), bytes.clear()) >= 0) {
             assertThat(follower.log.appendReplicated(bytes.flip())).isTrue();

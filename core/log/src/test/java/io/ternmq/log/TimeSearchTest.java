@@ -159,7 +159,7 @@ class TimeSearchTest {
         for (long timestampMs : timestampsMs) {
             TestRecords record = fixture.records.make(times.size(), bodyBytes);
             record.buffer().putLong(MessageRecordLayout.BORN_TIMESTAMP, timestampMs, BIG_ENDIAN);
-            long unused = fixture.log.appendMessage(record.buffer(), 0, record.length(), 0, 0, new long[0], 0);
+            var _ = fixture.log.appendMessage(record.buffer(), 0, record.length(), 0, 0, new long[0], 0);
             times.add(timestampMs);
         }
         fixture.log.endCommand();

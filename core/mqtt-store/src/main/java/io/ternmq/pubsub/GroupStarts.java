@@ -99,7 +99,7 @@ public final class GroupStarts {
                             + failure.detail());
             context.later(RETRY_MS, () -> starting.remove(key));
         });
-        Cancellable unused = shard.call(context, request, removed.after(started -> {
+        Cancellable _ = shard.call(context, request, removed.after(started -> {
             AtomicBatch batch = store.newBatch();
             batch.remove(key);
             store.store(batch, removed);

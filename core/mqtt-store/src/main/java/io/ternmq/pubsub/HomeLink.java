@@ -1,7 +1,6 @@
 package io.ternmq.pubsub;
 
 import io.ternmq.broker.core.PeerShardReader;
-import io.ternmq.node.Cancellable;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.node.ShardRequest;
 import io.ternmq.protocol.limit.RateLimitedLog;
@@ -198,7 +197,7 @@ final class HomeLink {
     }
 
     private <R> void call(ShardRequest<R> request, Callback<R> callback) {
-        Cancellable unused = shard.call(context, request, callback);
+        var _ = shard.call(context, request, callback);
     }
 
     private final class Opening implements Callback<ReadHomeRows.RowPage> {

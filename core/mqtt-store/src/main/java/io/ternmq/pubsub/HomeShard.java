@@ -178,7 +178,7 @@ final class HomeShard {
                 StateKey<RetainedRef.Stored> row = HomeRows.RETAINED.key(name);
                 plain.ifValue(row, ref.stored()::equals, removal(name));
                 AtomicBatch removal = newBatch();
-                EncodedMessage unused = appendTombstone(name, removal);
+                var _ = appendTombstone(name, removal);
                 removal.put(row, ref.tombstone().stored());
                 paged.ifValue(row, value -> value == null || value.equals(ref.stored()), removal);
             });
@@ -298,7 +298,7 @@ final class HomeShard {
      */
     private AtomicBatch removal(String name) {
         AtomicBatch removal = newBatch();
-        EncodedMessage unused = appendTombstone(name, removal);
+        var _ = appendTombstone(name, removal);
         removal.remove(HomeRows.RETAINED.key(name));
         return removal;
     }

@@ -145,7 +145,7 @@ public final class LocalReads {
         int candidatesMax = hasMoved ? MOVED_CANDIDATES_MAX : countMax;
         LongArrayList candidates = new LongArrayList();
         try {
-            int unused = shard().keys()
+            var _ = shard().keys()
                     .find(KeyHash.of(queue, word(key)), fromMs, Long.MAX_VALUE, candidatesMax, candidates);
         } catch (IOException e) {
             throw unreadable("the key index (" + e.getMessage() + ")");

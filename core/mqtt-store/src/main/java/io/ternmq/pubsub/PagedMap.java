@@ -407,7 +407,7 @@ public final class PagedMap {
             Leaf old = directory.get(first);
             if (entries.isEmpty()) {
                 if (old != null) {
-                    EncodedMessage unused = batch.append(TOPIC, EMPTY, Map.of(PropertyNames.KEYS, key(old.id)));
+                    var _ = batch.append(TOPIC, EMPTY, Map.of(PropertyNames.KEYS, key(old.id)));
                     batch.remove(PAGES.key(name, Long.toString(old.id)));
                     updates.add(() -> replace(first, null));
                 }

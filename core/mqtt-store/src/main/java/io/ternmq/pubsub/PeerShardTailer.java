@@ -226,7 +226,7 @@ final class PeerShardTailer<M extends TailedMessage> implements TailSource {
                 });
             }
         };
-        var unused = link.shard().call(context, request, Callback.of(onRead, failure -> retry(REMOTE_POLL_MS)));
+        var _ = link.shard().call(context, request, Callback.of(onRead, failure -> retry(REMOTE_POLL_MS)));
     }
 
     private void retry(long delayMs) {

@@ -211,7 +211,7 @@ public final class PubSub implements AutoCloseable {
 
     /** Like {@link #offload}, for a password hash, which would hold up the other logins. */
     public void offloadLogin(Supplier<Runnable> work) {
-        var unused = logins.submit(work).thenAccept(context.callerLoop()::execute);
+        var _ = logins.submit(work).thenAccept(context.callerLoop()::execute);
     }
 
     @Override

@@ -52,7 +52,7 @@ final class PubSubContext implements Caller {
     }
 
     private void schedule(long delayMs, Runnable task) {
-        var unused = eventLoop.schedule(unlessStopped(task), delayMs, TimeUnit.MILLISECONDS);
+        var _ = eventLoop.schedule(unlessStopped(task), delayMs, TimeUnit.MILLISECONDS);
     }
 
     /**

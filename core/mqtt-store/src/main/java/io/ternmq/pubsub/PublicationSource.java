@@ -50,6 +50,7 @@ final class PublicationSource implements MessageSource {
     }
 
     /** All messages with the same key, or without one the same MQTT topic name, go to one queue, in order. */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     static ProduceRequest request(
             Catalog catalog, Publication publication, List<byte[]> payloads, AppendRule alongside) {
         String key = Partitioner.key(publication.properties()::get);

@@ -60,6 +60,7 @@ final class CallQueue {
         return call;
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     private boolean mayStartAt(ShardLeader leader) {
         return runningCount == 0 || leader == runningAt;
     }
@@ -72,6 +73,7 @@ final class CallQueue {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     private void tick() {
         // measure the elapsed time, because a busy event loop runs its timers late
         long elapsedMs = handle.monotonicMs() - lastTickMs;
@@ -198,6 +200,7 @@ final class CallQueue {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // the same instance is meant
         public void onRejected(RejectedException rejection) {
             ErrorCode code = rejection.errorCode();
             // a shard that is shutting down reports BUSY, as if its command queue were full

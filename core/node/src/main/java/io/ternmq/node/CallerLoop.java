@@ -30,7 +30,7 @@ public final class CallerLoop implements Executor {
         this(
                 loop,
                 (delayMs, task) -> {
-                    var unused = loop.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+                    var _ = loop.schedule(task, delayMs, TimeUnit.MILLISECONDS);
                 },
                 afterBatch);
     }

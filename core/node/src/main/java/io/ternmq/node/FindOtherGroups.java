@@ -36,7 +36,7 @@ public record FindOtherGroups(Map<String, Set<String>> known) implements ShardRe
                 CompletableFuture<Map<String, String>> all = CompletableFuture.allOf(
                                 calls.toArray(CompletableFuture<?>[]::new))
                         .thenApply(done -> byTopic(calls.stream().flatMap(call -> call.join().stream())));
-                var unused = all.whenComplete((groups, failure) -> calls.forEach(call -> call.cancel(false)));
+                var _ = all.whenComplete((groups, failure) -> calls.forEach(call -> call.cancel(false)));
                 return all;
             }
         };

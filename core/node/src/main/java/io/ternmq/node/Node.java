@@ -78,7 +78,7 @@ public final class Node implements AutoCloseable {
     public static Node standalone(Broker broker, ShardIdentity identity) {
         var router = new ShardRouter(List.of(ShardHandle.unreplicated(0, identity.brokerName())));
         var node = new Node(router, broker.authentication(), broker.memory(), broker.readers(), broker.clock());
-        LocalShard unused = node.lead(0, broker, identity);
+        var _ = node.lead(0, broker, identity);
         return node;
     }
 
@@ -222,7 +222,7 @@ public final class Node implements AutoCloseable {
         var caller = new DetachedCaller(as.id(), as.principal(), as.address(), internalCaller.memory(), loop);
         var result = new CompletableFuture<R>();
         pendingCalls.add(result);
-        var unused = result.whenComplete((value, failure) -> pendingCalls.remove(result));
+        var _ = result.whenComplete((value, failure) -> pendingCalls.remove(result));
         if (internalLoop.isShutdown()) {
             result.completeExceptionally(new RejectedException(ErrorCode.STOPPED, "the server is stopping"));
         }

@@ -126,7 +126,7 @@ public final class ShardHandle implements ShardRef {
 
     /** Stops routing new requests to the local shard. Those in progress may still complete. */
     public void resign(LocalShard shard) {
-        boolean unused = local.compareAndSet(shard, null);
+        var _ = local.compareAndSet(shard, null);
     }
 
     long monotonicMs() {

@@ -70,7 +70,7 @@ public final class Reloading<T> {
             var thread = new Thread(
                     () -> {
                         try {
-                            T unused = reload();
+                            var _ = reload();
                         } finally {
                             isReloadingInBackground.set(false);
                         }

@@ -111,7 +111,7 @@ public final class ScheduleService implements ScheduleAdmin, AutoCloseable {
         List<ScheduleDefinition> definitions =
                 schedules.stream().map(ScheduleDefinition::of).toList();
         if (!definitions.isEmpty()) {
-            boolean unused = call(nowMs -> {
+            boolean _ = call(nowMs -> {
                 table.check(definitions, nowMs);
                 return true;
             });
@@ -254,7 +254,7 @@ public final class ScheduleService implements ScheduleAdmin, AutoCloseable {
     public void close() {
         thread.shutdown();
         try {
-            boolean unused = thread.awaitTermination(STOP_MS_MAX, TimeUnit.MILLISECONDS);
+            var _ = thread.awaitTermination(STOP_MS_MAX, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -122,7 +122,7 @@ final class ScheduleTable {
     void check(List<ScheduleDefinition> definitions, long nowMs) {
         checkLimits(definitions);
         definitions.forEach(definition -> {
-            Ticks unused = futureTicks(withStartTime(definition, running.get(definition.name()), nowMs), nowMs);
+            var _ = futureTicks(withStartTime(definition, running.get(definition.name()), nowMs), nowMs);
         });
     }
 

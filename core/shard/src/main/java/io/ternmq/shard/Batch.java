@@ -154,6 +154,7 @@ final class Batch implements Decision, StagedChanges.Target {
     }
 
     /** Executes one command. */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     void add(Command command) {
         deciding = command;
         if (!begun) {
@@ -537,7 +538,7 @@ final class Batch implements Decision, StagedChanges.Target {
     @Override
     public void moveBatch(MessageRecord batch, BatchSummary summary, int queueNo) {
         requireUnfenced();
-        long unused = log.appendMovedBatch(batch, queueNo, summary, FormerPosition.aliases(batch));
+        var _ = log.appendMovedBatch(batch, queueNo, summary, FormerPosition.aliases(batch));
         bytes += batch.length();
     }
 

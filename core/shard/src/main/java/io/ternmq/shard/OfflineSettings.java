@@ -56,7 +56,7 @@ public final class OfflineSettings {
         record.encode(payload);
         log.beginBatch(log.lastTimeMs());
         log.beginCommand();
-        long unused = log.appendControl(record.kind(), payload.buffer(), 0, payload.length());
+        var _ = log.appendControl(record.kind(), payload.buffer(), 0, payload.length());
         marked.forEach(partition -> log.appendMarker(partition.queueNo()));
         log.endCommand();
         log.publish(log.write());

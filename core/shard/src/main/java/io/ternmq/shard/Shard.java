@@ -175,8 +175,7 @@ public final class Shard implements AutoCloseable {
     public void storeRetention(long timeMs) {
         if (!ConfiguredRetention.timeMs(catalog.table()).equals(OptionalLong.of(timeMs))) {
             // If this fails, for example on a full disk, the next start stores it.
-            boolean unused =
-                    submit(StateCommands.put(ConfiguredRetention.TIME_MS, Long.toString(timeMs), Outcome.ignored()));
+            var _ = submit(StateCommands.put(ConfiguredRetention.TIME_MS, Long.toString(timeMs), Outcome.ignored()));
         }
     }
 

@@ -345,7 +345,7 @@ final class ShardLoop {
 
     /** Rejects commands submitted after {@link #finish}. */
     void rejectRemaining() {
-        int unused = rejectAll(ErrorCode.STOPPED, "shard: closed");
+        var _ = rejectAll(ErrorCode.STOPPED, "shard: closed");
     }
 
     private void writeLast() {
@@ -700,7 +700,7 @@ final class ShardLoop {
         waiters.wakeAll();
         respond();
         rejectWaiting(reason);
-        int unused = rejectAll(ErrorCode.STOPPED, reason);
+        var _ = rejectAll(ErrorCode.STOPPED, reason);
     }
 
     private void rejectWaiting(String reason) {

@@ -137,7 +137,7 @@ final class CleanerSimulation {
             catchUp();
         } else if (kind == 97) {
             shard.clock.advance(10);
-            var unused = shard.shard().doWork();
+            var _ = shard.shard().doWork();
             crash(leaderDisk);
             shard.recoverWithinBound();
         } else if (kind == 98) {
@@ -151,7 +151,7 @@ final class CleanerSimulation {
     private void put() {
         List<TestBatches.Item> items = new ArrayList<>();
         for (int i = random.nextInt(6); i >= 0; i--) {
-            String key = "key" + Math.min(random.nextInt(KEYS), random.nextInt(KEYS));
+            String key = "key" + random.ints(2, 0, KEYS).min().orElseThrow();
             String value = random.nextInt(6) == 0 ? "" : random.nextInt() + "v".repeat(random.nextInt(600));
             items.add(new TestBatches.Item(key, value, ""));
         }

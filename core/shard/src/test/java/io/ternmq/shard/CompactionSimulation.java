@@ -130,11 +130,11 @@ final class CompactionSimulation {
         for (int i = random.nextInt(6); i >= 0; i--) {
             int queueId = random.nextInt(QUEUES);
             // some keys are written often, some once
-            String key = "key " + Math.min(random.nextInt(KEYS), random.nextInt(KEYS)) + "@" + queueId;
+            String key = "key " + random.ints(2, 0, KEYS).min().orElseThrow() + "@" + queueId;
             String value = random.nextInt(12) == 0 ? NOTHING : nextValue++ + "v".repeat(random.nextInt(600));
             ShardFixture.Sent sent = shard.send(TOPIC, queueId, value, Map.of(PropertyNames.KEYS, key));
             shard.work();
-            Set<String> values = newest.computeIfAbsent(key, unused -> new TreeSet<>(Set.of(NOTHING)));
+            Set<String> values = newest.computeIfAbsent(key, _ -> new TreeSet<>(Set.of(NOTHING)));
             if (sent.stored) {
                 values.clear();
                 valueAt.get(queueId).put(sent.message(0).queueOffset(), value);

@@ -79,8 +79,7 @@ final class LookupCheck {
 
     private void checkId(Found sample) {
         List<Found> found = new ArrayList<>();
-        boolean unused =
-                FormerPosition.read(log.reader(), log.keys(), catalog, sample.firstPosition, into(found), scratch);
+        var _ = FormerPosition.read(log.reader(), log.keys(), catalog, sample.firstPosition, into(found), scratch);
         assertThat(found).as("the lookup by id in %s", topic.name()).containsExactly(sample);
     }
 

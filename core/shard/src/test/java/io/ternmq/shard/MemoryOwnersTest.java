@@ -49,7 +49,7 @@ class MemoryOwnersTest {
         Map<String, String> window = Map.of(TopicSetting.DEDUPLICATION_WINDOW.key(), "60s");
         for (String name : List.of("greedy", "modest")) {
             var config = new TopicConfig(name, 1, 1, Permission.READ | Permission.WRITE, false, window);
-            Topic unused = shard.ask(outcome -> StateCommands.putTopic(config, outcome));
+            Topic _ = shard.ask(outcome -> StateCommands.putTopic(config, outcome));
         }
         memory.charge(MemoryUse.TRANSACTIONS, memory.availableBytes(MemoryUse.TRANSACTIONS) - FREE_BYTES);
     }
@@ -116,7 +116,7 @@ class MemoryOwnersTest {
     @ParameterizedTest
     @EnumSource(State.class)
     void smallOwnersGoOnWhenAnotherCategoryTakesWhatTheLargestHasLeft(State flood) {
-        int unused = fill(flood, "greedy");
+        var _ = fill(flood, "greedy");
         memory.charge(MemoryUse.CONNECTIONS, memory.availableWithHeadroom(MemoryUse.CONNECTIONS));
 
         for (State state : State.values()) {
@@ -127,7 +127,7 @@ class MemoryOwnersTest {
 
     @Test
     void theExpiredIdsOfAnIdleTopicMakeRoomForProducers() {
-        int unused = fill(State.DEDUPLICATION_ID, "greedy");
+        var _ = fill(State.DEDUPLICATION_ID, "greedy");
 
         shard.advance(2 * 60_000);
 

@@ -83,7 +83,7 @@ class ParkedKeyLeaseTest {
         disk.kill();
         shard.reopenAfterCrash();
         shard.work();
-        var unused = billing.ask(64, 2_000, 0);
+        var _ = billing.ask(64, 2_000, 0);
 
         List<Leases.BlockingLease> blocking =
                 shard.ask(outcome -> shard.shard().leases().listBlocking("billing", topic -> true, 10, outcome));
@@ -101,7 +101,7 @@ class ParkedKeyLeaseTest {
         send("other", 1);
         drain("other"::equals);
 
-        var unused = shard.purge("orders");
+        var _ = shard.purge("orders");
         shard.advance(2_000);
         unhandled.clear();
         send("hot", 1);

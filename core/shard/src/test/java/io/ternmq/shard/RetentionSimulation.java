@@ -270,7 +270,7 @@ final class RetentionSimulation {
     private void commit(Queue queue, String group, long offset) {
         queue.committed.put(group, offset);
         var offsets = List.of(new CommittedOffset(group, queue.topic, queue.id, offset));
-        var unused = shard.<List<CommittedOffset>>tell(outcome -> StateCommands.resetOffsets(offsets, outcome));
+        var _ = shard.<List<CommittedOffset>>tell(outcome -> StateCommands.resetOffsets(offsets, outcome));
     }
 
     private void configure(String topic, Map<String, String> attributes) {
@@ -459,7 +459,7 @@ final class RetentionSimulation {
         for (String name : disk.root().child("log").list()) {
             try (StorageFile file = disk.root().child("log").open(name, OpenMode.READ)) {
                 ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
-                int unused = file.read(bytes, 0);
+                var _ = file.read(bytes, 0);
                 text.append(new String(bytes.array(), ISO_8859_1));
             }
         }

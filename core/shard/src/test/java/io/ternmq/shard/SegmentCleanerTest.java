@@ -93,7 +93,7 @@ class SegmentCleanerTest {
     @Test
     void aLogWithFreedRangesDoesNotOpenWithoutItsCheckpoints() {
         keepArchiveBesideClicks();
-        long unused = streamClicks(1);
+        var _ = streamClicks(1);
         assertThat(shard.log().deleted().end()).isGreaterThan(shard.log().startPosition());
         disk.crash();
         disk.paths().stream().filter(path -> path.contains("checkpoint-")).forEach(disk::lose);
@@ -145,7 +145,7 @@ class SegmentCleanerTest {
                 var sent = own.send("clicks", 0, "x".repeat(segmentBytes / 2 - 8_000), Map.of());
                 own.send("archive", 0, "kept", Map.of());
                 own.clock.advance(200);
-                int unused = own.shard().doWork();
+                var _ = own.shard().doWork();
                 own.maintain();
                 assertThat(sent.stored).as("the send of round %d", round).isTrue();
                 follower.catchUpWithoutBackgroundWork();
@@ -185,7 +185,7 @@ class SegmentCleanerTest {
         follower.catchUp(random);
         assertThat(follower.log().checkpointNow(shard.clock.time())).isTrue();
         shard.send("archive", "moved");
-        long unused = streamClicks(2);
+        var _ = streamClicks(2);
 
         follower.catchUp(random);
 

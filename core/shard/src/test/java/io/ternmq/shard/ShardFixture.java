@@ -548,7 +548,7 @@ final class ShardFixture implements AutoCloseable {
         MessageRecord record = new MessageRecord();
         int queueNo =
                 Objects.requireNonNull(shard.catalog().topic(topic), topic).queueNo(queueId);
-        ReadResult unused = shard.reader()
+        ReadResult _ = shard.reader()
                 .read(
                         queueNo,
                         offset,

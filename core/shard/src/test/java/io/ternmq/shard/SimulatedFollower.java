@@ -122,7 +122,7 @@ final class SimulatedFollower {
                 assertThat(log.maintain()).as("the follower can free space").isTrue();
             }
             log.fsync();
-            int unused = log.workOnCheckpoint(shard.clock.time());
+            var _ = log.workOnCheckpoint(shard.clock.time());
         }
     }
 
@@ -144,7 +144,7 @@ final class SimulatedFollower {
         try (StorageFile source = from.open(leader.newestCheckpoint(), OpenMode.READ);
                 StorageFile target = to.open(leader.newestCheckpoint(), OpenMode.CREATE)) {
             ByteBuffer bytes = ByteBuffer.allocate((int) disk.size(leader.newestCheckpoint()));
-            int unused = source.read(bytes, 0);
+            var _ = source.read(bytes, 0);
             target.write(bytes.flip(), 0);
         }
         ByteBuffer bytes = ByteBuffer.allocate(1 << 19);

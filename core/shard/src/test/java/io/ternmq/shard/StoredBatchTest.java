@@ -156,7 +156,7 @@ class StoredBatchTest {
         for (int queueId = 0; queueId < 24; queueId++) {
             shard.sendBatch(TOPIC, queueId, false, items(0, 40, 1_000));
             var offsets = List.of(new CommittedOffset("billing", TOPIC, queueId, 39));
-            var unused = shard.<List<CommittedOffset>>tell(outcome -> StateCommands.resetOffsets(offsets, outcome));
+            var _ = shard.<List<CommittedOffset>>tell(outcome -> StateCommands.resetOffsets(offsets, outcome));
         }
         shard.run(5 * MINUTE_MS);
         assertThat(shard.read(TOPIC)).hasSize(1);

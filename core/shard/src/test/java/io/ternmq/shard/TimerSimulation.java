@@ -159,7 +159,7 @@ final class TimerSimulation {
 
     private void fill() {
         for (int i = random.nextInt(10); i >= 0; i--) {
-            ShardFixture.Sent unused = shard.send(FILL, "y".repeat(3_000));
+            var _ = shard.send(FILL, "y".repeat(3_000));
         }
     }
 

@@ -321,7 +321,7 @@ class TimerTest {
     @Test
     void aTimerOfADeletedTopicIsDropped() {
         send("m", 1_000);
-        boolean unused = shard.<Boolean>ask(outcome -> StateCommands.deleteTopic("orders", outcome));
+        boolean _ = shard.<Boolean>ask(outcome -> StateCommands.deleteTopic("orders", outcome));
         goTo(1_000);
         shard.events.remove("dropped orders/0"); // reported only if it came due before the sweep
         assertThat(shard.pendingTimers()).isEmpty();

@@ -247,7 +247,7 @@ class HelmChartTest {
                     .succeeds();
             // The exit status would depend on this machine's disk.
             Program doctor = Program.start(directory, variables, List.of(TERN, "doctor"));
-            int unused = doctor.exitStatus();
+            var _ = doctor.exitStatus();
             assertThat(doctor.output()).contains("feature level");
             for (JsonNode pod : pods(objects).subList(1, 3)) {
                 List<String> command = texts(pod.at("/spec/containers/0/command"));

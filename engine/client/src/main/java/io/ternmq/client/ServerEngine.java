@@ -168,7 +168,7 @@ final class ServerEngine implements Engine {
             String producerGroup, Predicate<StoredMessage> isOpen, Function<StoredMessage, Decision> checker) {
         checkResponder =
                 new TransactionCheckResponder(producerGroup, isOpen, checker, endTransactionClient, connections);
-        CompletableFuture<Void> unused = registration.joinProducers(producerGroup); // the heartbeat retries on failure
+        var _ = registration.joinProducers(producerGroup); // the heartbeat retries on failure
     }
 
     @Override
@@ -341,7 +341,7 @@ final class ServerEngine implements Engine {
                                 registration.clientId(), options, membership, popClient, resetListeners))
                         .whenComplete((member, failure) -> {
                             if (failure != null) {
-                                CompletableFuture<Void> unused = membership.leave();
+                                var _ = membership.leave();
                             }
                         })));
     }

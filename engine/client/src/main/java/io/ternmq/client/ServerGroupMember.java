@@ -88,7 +88,7 @@ final class ServerGroupMember implements GroupMember {
     @Override
     public void setPaused(boolean isPaused) {
         if (isPaused) {
-            var unused = popClient.quiesce(); // pending long polls may still fill its buffer
+            var _ = popClient.quiesce(); // pending long polls may still fill its buffer
         }
     }
 
@@ -154,6 +154,6 @@ final class ServerGroupMember implements GroupMember {
             end.run();
         }
         popClient.close();
-        CompletableFuture<Void> unused = membership.leave();
+        var _ = membership.leave();
     }
 }

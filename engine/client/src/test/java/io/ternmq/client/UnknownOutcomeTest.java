@@ -72,7 +72,7 @@ class UnknownOutcomeTest {
 
     private List<CompletableFuture<?>> changesAnsweredWith(int code) {
         server.behave(LocalBroker.routes(Map.of("a", server.address()), asked -> new Answer(code, Map.of())));
-        var unused = routes.writable("orders").join();
+        var _ = routes.writable("orders").join();
         var sends =
                 new SendClient(new SendContext("shop", 5_000, routes), new Bodies(4_096), System::currentTimeMillis);
         var message = new OutgoingMessage("m", Message.to("orders"), new byte[] {1});

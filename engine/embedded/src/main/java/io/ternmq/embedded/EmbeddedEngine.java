@@ -205,7 +205,7 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public void checkRecallHandle(String handle) {
-        var unused = RecallHandles.parse("", handle);
+        var _ = RecallHandles.parse("", handle);
     }
 
     @Override

@@ -148,8 +148,7 @@ final class EmbeddedMember implements GroupMember {
     }
 
     private void putBackQuietly(LeasedMessage message) {
-        CompletableFuture<Void> unused =
-                release(message); // if this fails, the message is redelivered when its lease expires
+        var _ = release(message); // if this fails, the message is redelivered when its lease expires
     }
 
     @Override

@@ -127,10 +127,10 @@ public final class EmbeddedNode {
             LocalShard shard = Objects.requireNonNull(node.router().metadata().local());
             var loop = CallerLoop.inline(
                     shard, ClientLoop.inline(broker.replies(), access::submitIfOpen), (delayMs, task) -> {
-                        var unused = time.schedule(Duration.ofMillis(delayMs), task);
+                        var _ = time.schedule(Duration.ofMillis(delayMs), task);
                     });
             started = new EmbeddedClient(instance, new Messaging(node), shard, loop);
-            var unused = shard.client(started); // binds the client now, before several threads share it
+            var _ = shard.client(started); // binds the client now, before several threads share it
             client = started;
         }
         return started;

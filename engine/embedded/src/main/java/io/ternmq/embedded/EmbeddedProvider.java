@@ -61,6 +61,7 @@ public final class EmbeddedProvider implements EngineProvider {
      * @param address {@code file:DIRECTORY} or {@code mem:}
      * @return the open queue, which closes the clock when it is closed
      */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     public static TernMQ open(Address address, OpenOptions options, EmbeddedTime time) {
         BufferAccess.open();
         boolean inMemory = address.scheme().equals(MEMORY);

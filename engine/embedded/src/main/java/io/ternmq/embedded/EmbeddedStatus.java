@@ -21,7 +21,7 @@ record EmbeddedStatus(EmbeddedShardAccess access, EmbeddedNode node) {
         Health health = node.admin().as(AdminCaller.OWNER).monitor().health();
         if (health.problems().stream().anyMatch(ProblemKind.TASK_FAILED::matches)) {
             // Without a console, nothing else repeats a sample that has failed.
-            var unused = node.admin()
+            var _ = node.admin()
                     .submit(AdminCaller.OWNER, admin -> admin.monitor().problems());
         }
         return health;

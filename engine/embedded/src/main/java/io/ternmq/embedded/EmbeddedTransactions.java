@@ -88,7 +88,7 @@ final class EmbeddedTransactions implements AutoCloseable {
     /** Called on the shard thread; hands the transaction check to a reader thread. */
     private void requestCheck(HalfMessage half) {
         CompletableFuture<StoredMessage> copied = new CompletableFuture<>();
-        CompletableFuture<Void> unused = copied.thenAccept(message -> scheduleCheck(half, message))
+        CompletableFuture<Void> _ = copied.thenAccept(message -> scheduleCheck(half, message))
                 .exceptionally(failure -> {
                     LOG.warn(
                             "Failed to check the pending transactional message at position {}",
@@ -122,13 +122,13 @@ final class EmbeddedTransactions implements AutoCloseable {
             return; // the message belongs to another application that used this directory earlier
         }
         if (EngineMQ.isOpen(message)) {
-            CompletableFuture<Boolean> unused = AsyncCalls.call(result -> node.messaging()
+            CompletableFuture<Boolean> _ = AsyncCalls.call(result -> node.messaging()
                     .extendTransaction(node.client(), node.client().shard(), half.id(), half.offset(), group, result));
             return;
         }
         Decision decision = EngineMQ.check(message, options);
         if (decision != Decision.UNKNOWN) {
-            CompletableFuture<Void> unused = endTransaction(half.id(), half.offset(), half.producerGroup(), decision);
+            var _ = endTransaction(half.id(), half.offset(), half.producerGroup(), decision);
         }
     }
 

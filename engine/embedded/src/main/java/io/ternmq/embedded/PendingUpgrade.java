@@ -79,7 +79,7 @@ final class PendingUpgrade {
                     "The previous version of TernMQ can open {} until {}; see the setting upgrade.finalize",
                     file.getParent(),
                     Instant.ofEpochMilli(nowMs + leftMs));
-            var unused = time.schedule(Duration.ofMillis(leftMs), () -> finalizeUpgrade(access));
+            var _ = time.schedule(Duration.ofMillis(leftMs), () -> finalizeUpgrade(access));
         }
     }
 

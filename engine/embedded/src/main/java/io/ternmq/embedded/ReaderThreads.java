@@ -83,7 +83,7 @@ final class ReaderThreads implements Readers {
 
     private static void await(CountDownLatch barrier) {
         try {
-            boolean unused = barrier.await(SETTLE_MS, TimeUnit.MILLISECONDS);
+            var _ = barrier.await(SETTLE_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -50,7 +50,7 @@ final class CommittedFailures {
     /** Call when a handler has failed, before the message can be redelivered. */
     synchronized void onFailure(StoredMessage message) {
         var recorded = new Attempt(message.attempt(), false);
-        boolean unused = attempts.replace(key(message), recorded, new Attempt(message.attempt(), true));
+        var _ = attempts.replace(key(message), recorded, new Attempt(message.attempt(), true));
     }
 
     private void remember(StoredMessage message) {

@@ -5,7 +5,6 @@ import io.ternmq.engine.DaemonThreads;
 import io.ternmq.spi.Address;
 import io.ternmq.spi.OpenOptions;
 import java.sql.Connection;
-import java.sql.Driver;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -76,7 +75,7 @@ sealed interface DatabaseAddress {
                 PostgresUrl.check(url);
             }
             try {
-                Driver unused = DriverManager.getDriver(url);
+                var _ = DriverManager.getDriver(url);
                 // Do not attach the exception: its message shows the URL, which may contain a password.
             } catch (SQLException missing) {
                 throw new IllegalArgumentException("address: no driver for jdbc:" + url.split(":", 3)[1]

@@ -241,7 +241,7 @@ public final class JdbcEngine implements Engine {
                 problems);
         problems.watch(database.setup()::problems);
         every(INSPECTION_EVERY, () -> {
-            var unused = checkpointing.run(
+            var _ = checkpointing.run(
                     "checking the database's setup", open -> database.setup().inspect(open, dialect));
         });
         this.once = new OnceRows(qualified);
@@ -306,7 +306,7 @@ public final class JdbcEngine implements Engine {
             var lease = new RetentionLease(
                     stored, process, settings.explicitRetention(), settings.role() == JdbcSettings.Role.APPLICATION);
             var retention = new JdbcRetention(stored, settings.truncates(stored.dialect()), nanoTime);
-            var unused = checkpointing.run("storing the retention settings", lease::prepare); // each turn repeats it
+            var _ = checkpointing.run("storing the retention settings", lease::prepare); // each turn repeats it
             every(
                     RETENTION_EVERY,
                     () -> background.execute(() -> {
@@ -324,7 +324,7 @@ public final class JdbcEngine implements Engine {
     }
 
     private void refreshRetentionStatus() {
-        var unused = checkpointing.run("reading the overdue backlogs", retentionStatus::refresh);
+        var _ = checkpointing.run("reading the overdue backlogs", retentionStatus::refresh);
     }
 
     /** Returns the queue's retention time, as it was stored within the last minute. */

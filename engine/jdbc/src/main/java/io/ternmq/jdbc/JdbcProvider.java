@@ -85,7 +85,7 @@ public final class JdbcProvider implements EngineProvider {
 
     /** @throws IllegalArgumentException if {@link #openForServer} would reject a setting */
     public static void checkSettings(Map<String, String> settings) {
-        var unused = JdbcSettings.of(settings);
+        var _ = JdbcSettings.of(settings);
     }
 
     /**

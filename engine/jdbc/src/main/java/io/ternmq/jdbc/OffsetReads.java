@@ -181,7 +181,7 @@ final class OffsetReads implements AutoCloseable {
                 history = history.after(part, last);
             }
             if (orphanCount > 0 && topic.equals(JdbcNames.RETRY_PREFIX + request.group())) {
-                var unused = topics.countRetriesOfDeleted(orphanCount).whenComplete((done, failure) -> {
+                var _ = topics.countRetriesOfDeleted(orphanCount).whenComplete((done, failure) -> {
                     if (failure != null) {
                         LOG.warn("Failed to count the discarded retries in '{}': {}", topic, failure.toString());
                     }

@@ -91,7 +91,7 @@ final class OnDemandOutbox implements TransactionOutbox {
         try {
             if (!isOpen() && hasTables()) {
 
-                TransactionOutbox unused = opened();
+                var _ = opened();
             }
         } catch (SQLException | RuntimeException e) { // the application's DataSource may throw anything
             if (!hasWarned && closed.getCount() > 0) {
@@ -168,7 +168,7 @@ final class OnDemandOutbox implements TransactionOutbox {
     /** Runs on a thread of its own, where the DataSource knows neither a transaction nor a tenant. */
     private TransactionOutbox open() {
         try {
-            boolean unused = hasTables();
+            var _ = hasTables();
         } catch (SQLException e) {
             throw SqlFailures.of("the outbox could not be opened", e);
         }

@@ -26,7 +26,7 @@ final class PostgresUrl {
             }
         }
         try {
-            String unused = URLDecoder.decode(url, StandardCharsets.UTF_8);
+            var _ = URLDecoder.decode(url, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException quotesTheUrl) {
             throw malformed("a % that is not written as %25");
         }

@@ -28,7 +28,7 @@ record RejectAbortedCommit(Connection connection) implements TransactionSynchron
                 return;
             }
             try (Statement probe = connection.createStatement()) {
-                boolean unused = probe.execute("SELECT 1");
+                var _ = probe.execute("SELECT 1");
             }
         } catch (SQLException e) {
             throw new IllegalStateException(

@@ -101,7 +101,7 @@ final class TransactionBinding {
 
     private static boolean isPresent(String className) {
         try {
-            Class<?> unused = Class.forName(className, false, TransactionBinding.class.getClassLoader());
+            var _ = Class.forName(className, false, TransactionBinding.class.getClassLoader());
             return true;
         } catch (ClassNotFoundException e) {
             return false;

@@ -158,7 +158,7 @@ class DatabaseRepartitionTest {
             pausing.setAutoCommit(false);
             statement.execute("SELECT 1 FROM rerouted_chore WHERE name = 'move' FOR UPDATE");
             for (int key = 0; key < 4; key++) {
-                var unused = mq.prepare(message("own", key, 0));
+                var _ = mq.prepare(message("own", key, 0));
                 mq.admin().schedules().put(Schedule.every("s" + key, Duration.ofDays(365), message("own", key, 1)));
                 mq.admin().schedules().run("s" + key);
             }

@@ -117,7 +117,7 @@ class FailoverTest {
         try (TernMQ mq = outbox(true, after(1, "fo_dead_append", () -> execute("DELETE FROM $log_0")), NO_FAULT);
                 Connection connection = DriverManager.getConnection(url)) {
             connection.setAutoCommit(false);
-            RecallResult unused = mq.joining(connection).recall("orders", "no server takes this handle");
+            var _ = mq.joining(connection).recall("orders", "no server takes this handle");
             connection.commit();
 
             patiently().until(() -> waiting() == 0);
@@ -289,7 +289,7 @@ class FailoverTest {
         try (TernMQ mq = outbox(true, NO_FAULT, NO_FAULT);
                 Connection connection = DriverManager.getConnection(url)) {
             connection.setAutoCommit(false);
-            RecallResult unused = mq.joining(connection).recall("orders", "no server takes this handle");
+            var _ = mq.joining(connection).recall("orders", "no server takes this handle");
             connection.commit();
             patiently().until(() -> waiting() == 0);
         }
@@ -321,8 +321,7 @@ class FailoverTest {
         try (Connection connection = connect(before(1, "DELETE FROM .*log_0", () -> {
             restoreAndSend(List.of("new"), "topic", "part", "entry", "log_0");
         }))) {
-            boolean unused =
-                    isPurge ? expiry().enforce(connection, 1, false) : expiry().deleteRowsOfDeleted(connection);
+            var _ = isPurge ? expiry().enforce(connection, 1, false) : expiry().deleteRowsOfDeleted(connection);
         }
         assertStored("old", "new");
     }
@@ -357,7 +356,7 @@ class FailoverTest {
 
         try (Connection connection =
                 connect(before(1, "UPDATE .*part SET", () -> restoreAndSend(texts("new", 2), "part", "log_0")))) {
-            boolean unused = expiry().enforce(connection, 1, false);
+            var _ = expiry().enforce(connection, 1, false);
         }
         assertStored("new 0", "new 1");
     }

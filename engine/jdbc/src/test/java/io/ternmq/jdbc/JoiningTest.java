@@ -214,7 +214,7 @@ class JoiningTest {
             assertThatThrownBy(() -> mq.handleOnce(message, database::connect, connection -> {
                         try (Statement statement = connection.createStatement()) {
                             // what a swallowed error leaves behind: an aborted transaction, or none after a deadlock
-                            var unused = catchThrowable(
+                            var _ = catchThrowable(
                                     () -> statement.execute(kind.isPostgres() ? "SELECT 1/0" : "ROLLBACK"));
                         }
                     }))

@@ -146,7 +146,7 @@ class LostCommitsTest {
             send(mq, "unpayable");
             LeasedMessage failed = lease(member, Duration.ofMinutes(10));
             DetachedLeases detached = engine.detachedLeases();
-            Object unused = isDetached
+            var _ = isDetached
                     ? detached.retry(detached.detach(failed), Duration.ZERO, "").join()
                     : member.deadLetter(failed, "").join();
             String progress = prefix + (kind.isPostgres() ? "progress" : "claim");
@@ -178,7 +178,7 @@ class LostCommitsTest {
 
             assertThatThrownBy(() -> dead.retry(lost, message -> {
                         DatabaseServer.shared(kind).execute(lossOfDeadLetters(kind, "losth_"));
-                        DeadLetter unused = deadLetter(mq, receiver, "successor");
+                        var _ = deadLetter(mq, receiver, "successor");
                         return message.body("edited");
                     }))
                     .isInstanceOf(InvalidRequestException.class)
@@ -332,7 +332,7 @@ class LostCommitsTest {
                         .instance("former")
                         .open();
                 TernMQ mq = open(database, "losts_")) {
-            var unused = new Delivered(former, "other");
+            var _ = new Delivered(former, "other");
             Delivered delivered = new Delivered(mq, "orders");
             database.execute(
                     "UPDATE losts_claim SET epoch = epoch - 1, owner = (SELECT id FROM losts_process WHERE id LIKE 'former%')"

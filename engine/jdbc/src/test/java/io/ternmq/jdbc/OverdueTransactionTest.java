@@ -33,7 +33,7 @@ class OverdueTransactionTest {
                     .transactions("shop", message -> Decision.UNKNOWN)
                     .open()) {
                 crashing.admin().putTopic("orders", 1);
-                var unused = crashing.prepare(Message.to("orders").body("paid"));
+                var _ = crashing.prepare(Message.to("orders").body("paid"));
             }
             statement.execute("UPDATE overdue_waiting SET asked = 14, due = 1");
 

@@ -13,7 +13,7 @@ public final class CallsInFlight {
     public void add(CompletableFuture<?> call) {
         if (!call.isDone()) {
             calls.add(call);
-            var unused = call.whenComplete((result, failure) -> calls.remove(call));
+            var _ = call.whenComplete((result, failure) -> calls.remove(call));
         }
     }
 

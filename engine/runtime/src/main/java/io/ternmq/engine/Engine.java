@@ -128,7 +128,7 @@ public interface Engine extends AutoCloseable {
      * Like {@link #send(Partition, OutgoingMessage)}, but needs no future. It either throws or notifies the listener.
      */
     default void submit(Partition partition, OutgoingMessage message, SendListener<SendReceipt> listener) {
-        var unused = send(partition, message).whenComplete(listener::onComplete);
+        var _ = send(partition, message).whenComplete(listener::onComplete);
     }
 
     /**
@@ -174,7 +174,7 @@ public interface Engine extends AutoCloseable {
     }
 
     default void sendOneWay(Partition partition, OutgoingMessage message) {
-        var unused = send(partition, message);
+        var _ = send(partition, message);
     }
 
     /**

@@ -79,7 +79,7 @@ public interface GroupMember extends AutoCloseable {
 
     /** Like {@link #ack(LeasedMessage)}, without the cost of a future for each message. */
     default void ack(LeasedMessage lease, AckListener listener) {
-        CompletableFuture<Void> unused = ack(lease).whenComplete((nothing, failure) -> {
+        CompletableFuture<Void> _ = ack(lease).whenComplete((nothing, failure) -> {
             if (failure == null) {
                 listener.onAcknowledged();
             } else {

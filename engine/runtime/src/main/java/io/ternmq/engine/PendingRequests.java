@@ -33,7 +33,7 @@ public final class PendingRequests implements AutoCloseable {
         Engine.Scheduled end = scheduler.schedule(
                 timeout,
                 () -> response.completeExceptionally(new OutcomeUnknownException("no response within " + timeout)));
-        var unused = Futures.of(send).whenComplete((sent, failure) -> {
+        var _ = Futures.of(send).whenComplete((sent, failure) -> {
             if (failure != null) {
                 response.completeExceptionally(failure);
             }

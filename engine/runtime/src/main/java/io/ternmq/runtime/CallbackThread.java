@@ -145,7 +145,7 @@ public final class CallbackThread implements Executor, AutoCloseable {
             LOG.warn("A callback failed", e);
         }
         if (Thread.currentThread() == thread) {
-            boolean unused = Thread.interrupted(); // keep an interrupt from affecting the next callback or the park
+            var _ = Thread.interrupted(); // keep an interrupt from affecting the next callback or the park
         }
     }
 

@@ -448,8 +448,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
         if (existing == null && change.kind() != ChannelKind.EMAIL) {
             return false;
         }
-        StoredChannel unused =
-                StoredChannel.seal(ChannelChanges.apply(change, name, existing), authentication.records());
+        var _ = StoredChannel.seal(ChannelChanges.apply(change, name, existing), authentication.records());
         return true;
     }
 
@@ -630,7 +629,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
     public void close() {
         threads.shutdown();
         try {
-            boolean unused = threads.awaitTermination(STOP_MS_MAX, TimeUnit.MILLISECONDS);
+            var _ = threads.awaitTermination(STOP_MS_MAX, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -29,7 +29,7 @@ public final class NodeAlerts {
         Alerts alerts = ALERTS.of(metadata);
         // The first evaluation is delayed, and must not take the dead letters until then for old ones.
         alerts.setBaseline(metadata.identity().brokerName(), ShardAlerts.deadLetterCounts(metadata));
-        metadata.adminExecutor().schedulePeriodic(Alerts.EVERY_MS, unused -> {
+        metadata.adminExecutor().schedulePeriodic(Alerts.EVERY_MS, _ -> {
             alerts.evaluate(admin.as(AdminCaller.OWNER));
             alerts.sendNotifications();
         });

@@ -85,7 +85,7 @@ public final class Discovery implements AutoCloseable {
             known = result;
         }
         if (!before.isDone()) { // callers are waiting for the first result
-            CompletableFuture<?> unused = result.whenComplete((servers, failure) -> {
+            CompletableFuture<?> _ = result.whenComplete((servers, failure) -> {
                 if (failure == null) {
                     before.complete(servers);
                 } else {

@@ -50,7 +50,7 @@ final class EtcdRegistry implements Registry {
                     .text("ID");
         }
         try {
-            Object unused = call("/v3/kv/put", entry(instance));
+            var _ = call("/v3/kv/put", entry(instance));
         } catch (RegistryRejectedException leaseIsGone) {
             lease = "";
             throw leaseIsGone;
@@ -73,7 +73,7 @@ final class EtcdRegistry implements Registry {
     @Override
     public void remove(ServiceInstance instance) throws IOException, InterruptedException {
         if (!lease.isEmpty()) {
-            Object unused = call("/v3/lease/revoke", Map.of("ID", lease));
+            var _ = call("/v3/lease/revoke", Map.of("ID", lease));
             lease = "";
         }
     }
@@ -112,8 +112,7 @@ final class EtcdRegistry implements Registry {
         Map<String, Object> watched = new HashMap<>(range);
         watched.put("start_revision", Long.toString(known + 1));
         try {
-            Response unused =
-                    send("/v3/watch", JsonTree.write(Map.of("create_request", watched)), waitMax, WATCH_LINES);
+            var _ = send("/v3/watch", JsonTree.write(Map.of("create_request", watched)), waitMax, WATCH_LINES);
         } catch (ResponseTimeoutException nothingChanged) {
             return; // A timeout may also mean that etcd is down; the next request reveals that.
         }

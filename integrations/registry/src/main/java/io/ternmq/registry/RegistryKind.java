@@ -47,8 +47,7 @@ enum RegistryKind {
         }
         if (this == ZOOKEEPER) {
             try {
-                Class<?> unused =
-                        Class.forName("org.apache.zookeeper.ZooKeeper", false, RegistryKind.class.getClassLoader());
+                var _ = Class.forName("org.apache.zookeeper.ZooKeeper", false, RegistryKind.class.getClassLoader());
             } catch (ClassNotFoundException missing) {
                 throw new IllegalArgumentException(
                         "zookeeper://: ZooKeeper's client is missing; add org.apache.zookeeper:zookeeper 3.9 to the class path",

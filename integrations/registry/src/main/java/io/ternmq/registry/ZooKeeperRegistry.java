@@ -61,7 +61,7 @@ final class ZooKeeperRegistry implements Registry {
     public void register(ServiceInstance instance) throws IOException, InterruptedException {
         String node = node(instance);
         byte[] data = InstanceJson.write(instance).getBytes(StandardCharsets.UTF_8);
-        Object unused = call(client -> {
+        Object _ = call(client -> {
             reportChangedTimeout(client.getSessionTimeout());
             createIfAbsent(client, path, false);
             Stat found = client.exists(node, false);
@@ -91,7 +91,7 @@ final class ZooKeeperRegistry implements Registry {
         try {
             if (!node.isEmpty() && client.exists(node, false) == null) {
                 createIfAbsent(client, node.substring(0, node.lastIndexOf('/')), true);
-                String unused = client.create(node, new byte[0], acl(isReadable), CreateMode.PERSISTENT);
+                var _ = client.create(node, new byte[0], acl(isReadable), CreateMode.PERSISTENT);
             }
         } catch (KeeperException.NodeExistsException createdByAnother) {
             return;
@@ -166,7 +166,7 @@ final class ZooKeeperRegistry implements Registry {
     /** Waits until a watch set by the previous read fires. Then runs {@code read}, which sets new watches. */
     private <T> T watch(Duration waitMax, Call<T> read) throws IOException, InterruptedException {
         if (isWatching) {
-            boolean unused = events.tryAcquire(waitMax.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = events.tryAcquire(waitMax.toMillis(), TimeUnit.MILLISECONDS);
         }
         isWatching = false;
         T result = call(client -> {

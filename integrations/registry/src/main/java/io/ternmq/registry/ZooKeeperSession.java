@@ -147,7 +147,7 @@ final class ZooKeeperSession implements AutoCloseable {
 
     private synchronized void deleteFiles() {
         for (Path file : files.values()) {
-            boolean unused = file.toFile().delete();
+            var _ = file.toFile().delete();
         }
         files.clear();
     }

@@ -267,7 +267,7 @@ public final class GrpcServer implements AutoCloseable {
         disconnectClients();
         server.shutdownNow();
         try {
-            boolean unused = server.awaitTermination(CLOSE_MS_MAX, TimeUnit.MILLISECONDS);
+            var _ = server.awaitTermination(CLOSE_MS_MAX, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

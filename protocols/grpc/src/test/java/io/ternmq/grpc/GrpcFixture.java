@@ -277,7 +277,7 @@ final class GrpcFixture implements AutoCloseable {
         channels.forEach(ManagedChannel::shutdownNow);
         for (ManagedChannel channel : channels) {
             try {
-                boolean unused = channel.awaitTermination(5, TimeUnit.SECONDS);
+                var _ = channel.awaitTermination(5, TimeUnit.SECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

@@ -103,7 +103,7 @@ class GrpcLoadTest {
             ReceiveMessageRequest request =
                     receive().setBatchSize(1).setLongPollingTimeout(seconds(60)).build();
             for (int i = 0; i < WAITING; i++) {
-                var unused = begin(channel, request, 8, answers);
+                var _ = begin(channel, request, 8, answers);
             }
             ThreadMXBean threads = ManagementFactory.getThreadMXBean();
             long[] usedNs = {serverNs(threads), 0};
@@ -138,7 +138,7 @@ class GrpcLoadTest {
             }
             ManagedChannel stalled = fixture.channel(64 * 1024);
             for (int i = 0; i < 32; i++) {
-                var unused = begin(stalled, receive().setBatchSize(1).build(), 1, new AtomicInteger());
+                var _ = begin(stalled, receive().setBatchSize(1).build(), 1, new AtomicInteger());
             }
 
             await().atMost(LONG).until(() -> {

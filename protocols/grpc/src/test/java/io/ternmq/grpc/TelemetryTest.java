@@ -186,7 +186,7 @@ class TelemetryTest {
     @Test
     void leasesAreAutoRenewedWhileTheStreamIsOpen() {
         var stream = new TelemetryClient(fixture.channel(), "c1", consumer(GROUP));
-        List<TelemetryCommand> unused = stream.await(1);
+        var _ = stream.await(1);
         var client = fixture.client("c1");
         giveToRenew(client);
 
@@ -246,7 +246,7 @@ class TelemetryTest {
     @Test
     void leaseOfACancelledReceiveIsNotRenewedWhileTheStreamIsOpen() {
         var stream = new TelemetryClient(fixture.channel(), "c1", consumer(GROUP));
-        List<TelemetryCommand> unused = stream.await(1);
+        var _ = stream.await(1);
         var client = fixture.client("c1");
         ByteString large = ByteString.copyFrom(new byte[1024 * 1024]);
         assertThat(client.sendMessage(send(message("work").setBody(large)))

@@ -116,7 +116,7 @@ final class BodyReader {
     private void accept(int declared) {
         allocate(declared);
         if (expectsContinue()) {
-            var unused = context.response().writeContinue();
+            var _ = context.response().writeContinue();
         }
     }
 
@@ -178,7 +178,7 @@ final class BodyReader {
     private void release() {
         body = EMPTY;
         if (timer != NO_TIMER) {
-            boolean unused = context.vertx().cancelTimer(timer);
+            var _ = context.vertx().cancelTimer(timer);
         }
     }
 

@@ -107,6 +107,7 @@ final class HttpRoutes {
     }
 
     /** Encodes headers once, because every response has them. */
+    @SuppressWarnings("UndefinedEquals") // only iterated
     private static Map<CharSequence, CharSequence> encoded(Map<String, String> headers) {
         Map<CharSequence, CharSequence> encoded = new HashMap<>();
         headers.forEach(
@@ -121,7 +122,7 @@ final class HttpRoutes {
             PAGE_HEADERS.forEach(context.response()::putHeader);
         }
         try {
-            var unused = context.queryParams();
+            var _ = context.queryParams();
         } catch (HttpException malformed) {
             context.fail(400);
             return;

@@ -401,7 +401,7 @@ public final class HttpServer implements AutoCloseable {
         ChannelPipeline pipeline =
                 ((HttpServerConnection) connection).channelHandlerContext().pipeline();
         if (UnreadResponses.of(pipeline.channel()) == null) { // an upgrade to HTTP/2 connects a second time
-            var unused = UnreadResponses.watch(pipeline.channel(), readers);
+            var _ = UnreadResponses.watch(pipeline.channel(), readers);
         }
         IdleTimeout.replaceIn(pipeline);
         FastPathHandler.addTo(pipeline, () -> fastPathContext);
@@ -440,7 +440,7 @@ public final class HttpServer implements AutoCloseable {
     public void disconnectClients() {
         for (Channel connection : connections) {
             if (connection.isRegistered()) {
-                var unused = connection.close();
+                var _ = connection.close();
             }
         }
     }
@@ -450,7 +450,7 @@ public final class HttpServer implements AutoCloseable {
         var drained = io.vertx.core.Future.join(listeners.stream()
                 .map(listener -> listener.shutdown(DRAIN_S_MAX, TimeUnit.SECONDS))
                 .toList());
-        var unused = drained.toCompletionStage()
+        var _ = drained.toCompletionStage()
                 .toCompletableFuture()
                 .orTimeout(CLOSE_S_MAX, TimeUnit.SECONDS)
                 .handle((done, failure) -> true) // failures are ignored: close() follows anyway

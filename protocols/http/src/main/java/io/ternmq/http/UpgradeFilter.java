@@ -43,7 +43,7 @@ final class UpgradeFilter extends ChannelInboundHandlerAdapter {
                     install(ctx);
                 }
                 if (!bytes.isReadable()) {
-                    boolean unused = bytes.release();
+                    var _ = bytes.release();
                     return;
                 }
             }

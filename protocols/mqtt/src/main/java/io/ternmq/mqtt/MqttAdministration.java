@@ -90,7 +90,7 @@ final class MqttAdministration implements ShardMqtt.Running {
 
     @Override
     public void deleteSession(String clientId) {
-        boolean unused = this.<Boolean>step((state, result) ->
+        boolean _ = this.<Boolean>step((state, result) ->
                 state.deleteSession(clientId, () -> server.get().sessionDeleted(clientId), result));
     }
 
@@ -102,7 +102,7 @@ final class MqttAdministration implements ShardMqtt.Running {
 
     @Override
     public void deleteSubscription(String clientId, String filter) {
-        boolean unused = this.<Boolean>step((state, result) -> state.deleteSubscription(clientId, filter, result));
+        boolean _ = this.<Boolean>step((state, result) -> state.deleteSubscription(clientId, filter, result));
     }
 
     @Override
@@ -130,7 +130,7 @@ final class MqttAdministration implements ShardMqtt.Running {
 
     private Page<String> retainedTopics(String filter, Page.Request page) {
         requireValid(TopicFilter.validate(filter));
-        boolean unused = this.<Boolean>step((state, result) -> awaitLoaded(state, LOAD_WAITS_MAX, result));
+        boolean _ = this.<Boolean>step((state, result) -> awaitLoaded(state, LOAD_WAITS_MAX, result));
         return fill(page, part -> step((state, result) -> state.retainedTopics(TopicFilter.of(filter), part, result)));
     }
 
@@ -142,8 +142,7 @@ final class MqttAdministration implements ShardMqtt.Running {
             result.onRejected(new RejectedException(
                     ErrorCode.BUSY, "the retained messages of a shard are not loaded; try again in a moment"));
         } else {
-            var unused =
-                    loop.schedule(() -> awaitLoaded(state, waitsLeft - 1, result), LOAD_WAIT_MS, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(() -> awaitLoaded(state, waitsLeft - 1, result), LOAD_WAIT_MS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -160,12 +160,12 @@ public final class MqttServer implements AutoCloseable {
     private void initialize(Channel channel) {
         Leadership current = leadership;
         if (current == null) {
-            var unused = channel.close();
+            var _ = channel.close();
         } else if (messaging.node().siteGate().isClosed()) {
             // A CONNACK could carry the reason, but some clients stop for good if they get a rejection.
             warnings.warn(
                     "fenced", "Closed the MQTT connection from " + channel.remoteAddress() + ": " + SiteGate.REASON);
-            var unused = channel.close();
+            var _ = channel.close();
         } else {
             PacketReader.addTo(channel, current.connections());
         }
@@ -217,7 +217,7 @@ public final class MqttServer implements AutoCloseable {
                 initialize(channel);
             }
         });
-        var unused = loop.register(tunnel);
+        var _ = loop.register(tunnel);
     }
 
     private ChannelFuture bind(ServerBootstrap bootstrap, int port) {

@@ -86,7 +86,7 @@ final class FixturePeer implements PeerShardReader, ShardLeader {
         }
         if (isWrite && takeOne(requestsToDelay)) {
             delayed.add(() -> caller.callerLoop().execute(() -> {
-                var unused = leader.asShard(number).attempt(caller, sent, new LoggingCallback<>("a late write"));
+                var _ = leader.asShard(number).attempt(caller, sent, new LoggingCallback<>("a late write"));
             }));
             caller.callerLoop().later(50, () -> callback.onUnknown("the request timed out"));
             return () -> {};
@@ -133,7 +133,7 @@ final class FixturePeer implements PeerShardReader, ShardLeader {
         }
         ShardLog open = leader.shardLog();
         TailCursor[] end = {TailCursor.at(NOT_OPEN)};
-        boolean unused = open != null
+        boolean _ = open != null
                 && open.log().readIfOpen(visited -> end[0] = tail.read(visited, open.catalog(), from, taker, scratch));
         return end[0];
     }
@@ -145,7 +145,7 @@ final class FixturePeer implements PeerShardReader, ShardLeader {
                 && open.log().readIfOpen(visited -> {
                     MessageRecord record = new MessageRecord();
                     for (int i = 0; i < positions.length; i++) {
-                        boolean unused = FormerPosition.read(
+                        var _ = FormerPosition.read(
                                 visited.reader(),
                                 visited.keys(),
                                 open.catalog(),

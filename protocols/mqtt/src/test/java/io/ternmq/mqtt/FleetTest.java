@@ -163,7 +163,7 @@ class FleetTest {
             Semaphore closed = new Semaphore(0);
             while (!devices.isEmpty()) {
                 for (int i = 0; i < WINDOW; i++) {
-                    var unused = devices.remove(devices.size() - 1).close().addListener(done -> closed.release());
+                    var _ = devices.remove(devices.size() - 1).close().addListener(done -> closed.release());
                 }
                 take(closed, WINDOW);
             }

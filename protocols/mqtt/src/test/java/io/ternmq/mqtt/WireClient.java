@@ -124,19 +124,20 @@ final class WireClient implements AutoCloseable {
     static byte[] encode(int level, Object... fields) {
         var out = new ByteArrayOutputStream();
         for (Object field : fields) {
-            if (field instanceof Integer number) {
-                out.write(number);
-            } else if (field instanceof Short number) {
-                out.writeBytes(ByteBuffer.allocate(2).putShort(number).array());
-            } else if (field instanceof Long number) {
-                out.writeBytes(ByteBuffer.allocate(4).putInt(number.intValue()).array());
-            } else if (field instanceof String text) {
-                byte[] bytes = text.getBytes(UTF_8);
-                out.writeBytes(encode(level, (short) bytes.length, bytes));
-            } else if (field instanceof Props props) {
-                out.writeBytes(level == 5 ? withLength(encode(level, props.fields.toArray())) : new byte[0]);
-            } else {
-                out.writeBytes((byte[]) field);
+            switch (field) {
+                case Integer number -> out.write(number);
+                case Short number ->
+                    out.writeBytes(ByteBuffer.allocate(2).putShort(number).array());
+                case Long number ->
+                    out.writeBytes(
+                            ByteBuffer.allocate(4).putInt(number.intValue()).array());
+                case String text -> {
+                    byte[] bytes = text.getBytes(UTF_8);
+                    out.writeBytes(encode(level, (short) bytes.length, bytes));
+                }
+                case Props props ->
+                    out.writeBytes(level == 5 ? withLength(encode(level, props.fields.toArray())) : new byte[0]);
+                default -> out.writeBytes((byte[]) field);
             }
         }
         return out.toByteArray();
@@ -236,19 +237,19 @@ final class WireClient implements AutoCloseable {
 
     /** Asserts that the server has handled everything before, is still connected, and had nothing else to send. */
     WireClient ping() throws IOException {
-        Packet unused = send(0xC0).expect(PINGRESP);
+        var _ = send(0xC0).expect(PINGRESP);
         return this;
     }
 
     /** Sends a DISCONNECT and waits until the server has closed the connection. */
     void disconnect(Object... fields) throws IOException {
-        Packet unused = send(0xE0, fields).expect(CLOSED);
+        var _ = send(0xE0, fields).expect(CLOSED);
         close();
     }
 
     /** Ends the connection without a DISCONNECT, and waits until the server has noticed. */
     void drop() throws IOException {
-        Packet unused = send(0x00).read();
+        var _ = send(0x00).read();
         while (read().type != CLOSED) {
             assertThat(lastType).isEqualTo(DISCONNECT);
         }
@@ -290,7 +291,7 @@ final class WireClient implements AutoCloseable {
             assertThat(last.code()).as("%s", last).isEqualTo(code);
             reason = last.reason();
         }
-        Packet unused = expect(CLOSED);
+        var _ = expect(CLOSED);
         return reason;
     }
 

@@ -29,7 +29,7 @@ class ClockStepTest {
     private TestClient client;
 
     /** Each of the ways to wait. */
-    private enum Wait {
+    enum Wait {
         PULL(RequestCode.PULL_MESSAGE, ResponseCode.PULL_NOT_FOUND),
         POP(RequestCode.POP_MESSAGE, ResponseCode.POLLING_TIMEOUT),
         NOTIFICATION(RequestCode.NOTIFICATION, ResponseCode.SUCCESS);

@@ -36,10 +36,8 @@ public final class LogLines extends ContextAwareBase implements Configurator {
         appender.setTarget("System.err");
         appender.setEncoder(encoder);
         appender.addFilter(new Filter<>() {
-            /**
-             * Suppresses the errors that Ratis logs for each request that arrives while a node is starting or
-             * stopping. They are harmless, because Ratis retries these requests.
-             */
+            // Suppresses the errors that Ratis logs for each request that arrives while a node is starting or
+            // stopping. They are harmless, because Ratis retries these requests.
             @Override
             public FilterReply decide(ILoggingEvent event) {
                 IThrowableProxy cause = event.getThrowableProxy();

@@ -21,7 +21,7 @@ final class NodeCommand {
                 var readiness = new NodeBanner(server.config(), server.kafkaPort(), isReady);
                 console.out().println(parsed.json() ? readiness.json() : readiness.text());
                 console.out().flush();
-                var unused = server.failure().thenAccept(reason -> {
+                var _ = server.failure().thenAccept(reason -> {
                     console.err().println("tern server: this node cannot continue: " + reason);
                     signal.fail();
                 });

@@ -25,7 +25,7 @@ public final class Rehearsal {
                 "sub rehearsal --from earliest --wait 5 --count " + LINE_COUNT,
                 "sub rehearsal --group rehearsal --wait 5 --count " + LINE_COUNT)) {
             String words = command + " --connect " + arguments[0];
-            int unused = Main.run(List.of(words.split(" ", -1)), console);
+            var _ = Main.run(List.of(words.split(" ", -1)), console);
         }
         System.exit(0);
     }

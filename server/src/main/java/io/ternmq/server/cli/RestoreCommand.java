@@ -207,7 +207,7 @@ final class RestoreCommand extends QueueCommand {
                 fields.put("topic", target);
                 fields.put("messages", result.messages());
                 fields.put("missing", result.missing());
-                int unused = printResult(
+                var _ = printResult(
                         fields,
                         "Topic " + target + " has " + (result.messages() - result.missing()) + " of the "
                                 + result.messages() + " messages that " + name + " had at " + time + ", from backup "

@@ -185,7 +185,7 @@ final class StandbyControl implements Closeable {
     public void close() throws IOException {
         try (lock) {
             listener.close();
-            boolean unused = connections.tryAcquire(CONNECTIONS_MAX, 1, TimeUnit.SECONDS);
+            var _ = connections.tryAcquire(CONNECTIONS_MAX, 1, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -166,7 +166,7 @@ final class StandbyRun implements AutoCloseable {
                 "history",
                 done.history());
         LOG.info("Promoted: {}", result);
-        boolean unused = serving.join();
+        var _ = serving.join();
         return result;
     }
 

@@ -40,6 +40,6 @@ public record IssuerSettings(
 
     /** @throws IOException unless the file holds a token */
     public static void checkTokenFile(Path file) throws IOException {
-        var unused = ProviderKeys.readToken(file);
+        var _ = ProviderKeys.readToken(file);
     }
 }

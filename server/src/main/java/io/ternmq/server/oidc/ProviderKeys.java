@@ -123,7 +123,7 @@ final class ProviderKeys implements AutoCloseable {
             while (!isClosed) {
                 fetch();
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
-                boolean unused = demand.tryAcquire(failure == null ? REFRESH_MS : RETRY_MS, TimeUnit.MILLISECONDS);
+                var _ = demand.tryAcquire(failure == null ? REFRESH_MS : RETRY_MS, TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();

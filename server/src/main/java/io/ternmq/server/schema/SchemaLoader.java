@@ -59,21 +59,19 @@ final class SchemaLoader {
     private RecordFormat parse(int id, JsonNode schema, List<JsonNode> versions) throws IOException, RegistryException {
         String type = schema.path("schemaType").asText("AVRO");
         isProtobuf = type.equals("PROTOBUF");
-        switch (type) {
+        return switch (type) {
             case "AVRO" -> {
                 add("", schema);
-                return AvroFormat.parse(texts);
+                yield AvroFormat.parse(texts);
             }
             case "PROTOBUF" -> {
                 // Karapace can serialize a schema with references only by its subject.
                 add("", require(versions.isEmpty() ? "/schemas/ids/" + id : pathOf(versions.get(0))));
-                return ProtobufFormat.parse(texts);
+                yield ProtobufFormat.parse(texts);
             }
-            case "JSON" -> {
-                return JsonFormat.parse(schema.path("schema").asText());
-            }
+            case "JSON" -> JsonFormat.parse(schema.path("schema").asText());
             default -> throw new IOException("its type is " + type + " (expected: AVRO, PROTOBUF or JSON)");
-        }
+        };
     }
 
     /** Adds a schema after those that it refers to. */

@@ -48,7 +48,7 @@ public record AccessPlan(
         try {
             Credentials user = CredentialsFile.read(Path.of(file));
             UserNames.check(user.accessKey());
-            var unused = Secrets.checked("secret", user.secretKey());
+            var _ = Secrets.checked("secret", user.secretKey());
             return user;
         } catch (IOException | IllegalArgumentException unusable) {
             throw new SettingException(setting.key() + ": " + unusable.getMessage());

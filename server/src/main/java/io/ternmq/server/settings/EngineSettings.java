@@ -241,7 +241,7 @@ public final class EngineSettings {
                 file.isEmpty() ? DataDirectory.secretKey(Path.of(config.get(ServerSetting.DATA_DIR))) : Path.of(file),
                 isPolled);
         try {
-            byte[] unused = keys.find();
+            var _ = keys.find();
             return keys;
         } catch (IllegalStateException | UncheckedIOException unusable) {
             throw new SettingException(ServerSetting.ACCESS_KEY_FILE.key() + ": " + unusable.getMessage());

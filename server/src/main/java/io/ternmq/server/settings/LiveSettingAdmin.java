@@ -23,7 +23,7 @@ public record LiveSettingAdmin(LiveSettings settings, SettingStore store) implem
                     + setting.type().expectation() + ")");
         }
         try {
-            Object unused = setting.parse(value.trim(), SOURCE);
+            var _ = setting.parse(value.trim(), SOURCE);
         } catch (SettingException invalid) {
             throw AdminException.invalid(String.valueOf(invalid.getMessage()));
         }

@@ -101,7 +101,7 @@ final class OidcPlan {
 
     private OidcSettings.SignInSettings signIn() {
         String clientId = config.get(ServerSetting.OIDC_CLIENT_ID);
-        var unused = optional(ServerSetting.OIDC_PARAMETERS, OAuthParameters::parse);
+        var _ = optional(ServerSetting.OIDC_PARAMETERS, OAuthParameters::parse);
         return new OidcSettings.SignInSettings(
                 new IdentityProvider.ProviderClient(
                         config.get(ServerSetting.OIDC_ISSUER),
@@ -118,7 +118,7 @@ final class OidcPlan {
 
     private Optional<Path> trusted(Setting<String> setting) {
         return optional(setting, file -> {
-            var unused = Pem.certificates(Path.of(file));
+            var _ = Pem.certificates(Path.of(file));
             return Path.of(file);
         });
     }

@@ -32,7 +32,7 @@ public record StandbyPlan(
         }
         try {
             if (!plan.isSite()) {
-                BackupStore unused = BackupStore.of(plan.source, () -> 0);
+                BackupStore _ = BackupStore.of(plan.source, () -> 0);
             }
         } catch (IllegalArgumentException invalid) {
             throw new SettingException(

@@ -46,7 +46,7 @@ public final class AdministratorRecovery {
      */
     static void restoreSoon(Credentials user, AdminEntry admin, CallerLoop loop, String before) {
         loop.later(RETRY_MS, () -> {
-            var unused = restore(user, admin).whenComplete((restored, failure) -> {
+            var _ = restore(user, admin).whenComplete((restored, failure) -> {
                 if (failure != null) {
                     String reason = String.valueOf(failure.getMessage());
                     if (!reason.equals(before)) {

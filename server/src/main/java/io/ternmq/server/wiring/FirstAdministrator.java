@@ -70,7 +70,7 @@ public final class FirstAdministrator {
             return;
         }
         try {
-            var unused = accounts.put(name, credentials(), AccountAdmin.Mode.CREATE);
+            var _ = accounts.put(name, credentials(), AccountAdmin.Mode.CREATE);
             logCreated();
         } catch (AdminException rejected) {
             if (rejected.kind() == AdminException.Kind.UNAVAILABLE
@@ -90,7 +90,7 @@ public final class FirstAdministrator {
 
     private void discardCredentials() {
         if (given == null) {
-            boolean unused = file.toFile().delete();
+            var _ = file.toFile().delete();
         }
     }
 
@@ -122,7 +122,7 @@ public final class FirstAdministrator {
 
         AccountChange administrator = credentials();
         try {
-            var unused = adminService.accounts().put(name, administrator, AccountAdmin.Mode.CREATE);
+            var _ = adminService.accounts().put(name, administrator, AccountAdmin.Mode.CREATE);
         } catch (RejectedException rejected) {
             if (rejected.errorCode() != ErrorCode.NOT_PERMITTED && rejected.errorCode() != ErrorCode.BUSY) {
                 throw rejected; // the user may have been stored, so keep the file

@@ -217,6 +217,7 @@ public final class NodeServices implements AutoCloseable {
     }
 
     /** @param brokerPort the advertised port of the metadata shard */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     public HttpServer startHttp(HttpPlan plan, int brokerPort, HttpGate gate) {
         // Only a standalone server may fall back to a free port. Cluster nodes tell each other their configured ports,
         // so they must listen on exactly those.

@@ -167,7 +167,7 @@ public final class StandbyPorts implements AutoCloseable {
     }
 
     private void bind(String host, int port, boolean mayFallBack, ServerTls tls, Consumer<ChannelPipeline> protocol) {
-        int unused = bind(host, port, mayFallBack, tls, protocol, otherConnections);
+        var _ = bind(host, port, mayFallBack, tls, protocol, otherConnections);
     }
 
     private int bind(

@@ -60,7 +60,7 @@ final class PendingReceipts {
                     futures.stream().filter(Receipt::isCombined).toList();
             // completing a future runs the application's callbacks, which must not run on the JDK's timer thread
             if (!combined.isEmpty()) {
-                var unused = CompletableFuture.runAsync(() -> combined.forEach(future -> future.release.run()));
+                var _ = CompletableFuture.runAsync(() -> combined.forEach(future -> future.release.run()));
             }
         }
         if (!isClosed) {

@@ -241,7 +241,7 @@ public final class TernTemplate {
      * @throws TernMQException as for {@link #cancel(String)}
      */
     public void cancel(String topic, String jobKey) {
-        Message unused = Message.to(topic).replacing(jobKey); // rejects an invalid key before the commit
+        var _ = Message.to(topic).replacing(jobKey); // rejects an invalid key before the commit
         sender.cancel(CancellationToken.ofJob(topic, jobKey));
     }
 

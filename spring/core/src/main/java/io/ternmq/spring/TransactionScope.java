@@ -198,13 +198,13 @@ final class TransactionScope implements TransactionSynchronization, BooleanSuppl
     @Override
     public void suspend() {
         if (getResource(KEY) == this) {
-            Object unused = unbindResourceIfPossible(KEY);
+            var _ = unbindResourceIfPossible(KEY);
         }
     }
 
     @Override
     public void resume() {
-        Object unused = unbindResourceIfPossible(KEY);
+        var _ = unbindResourceIfPossible(KEY);
         bindResource(KEY, this);
     }
 

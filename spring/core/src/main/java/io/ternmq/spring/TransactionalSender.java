@@ -60,15 +60,15 @@ record TransactionalSender(
         TransactionScope scope = scope();
         Producer joined = joined(scope);
         if (joined != null) {
-            SendReceipt unused = joined.send(inLane(message));
+            var _ = joined.send(inLane(message));
         } else if (scope == null) {
-            SendReceipt unused = sendNow(message);
+            var _ = sendNow(message);
         } else if (prepares(scope)) {
             scope.add(new PendingOperation.PreparedSend(prepare(message), new CompletableFuture<>()));
         } else {
             Message written = withWrittenBody(message);
             if (written.job().isPresent()) {
-                ReservedSend unused = producer.reserve(written); // rejects an invalid job before the commit
+                var _ = producer.reserve(written); // rejects an invalid job before the commit
             }
             scope.add(new PendingOperation.DeferredSend(
                     queue, written, () -> sendNow(written), new CompletableFuture<>()));

@@ -78,8 +78,7 @@ final class ManualClock implements EmbeddedTime, TestClock {
     /** Applies the timeout in real time, because the waiting thread may be the only one that advances this clock. */
     @Override
     public <T> void limit(CompletableFuture<T> waiting, T none, Duration wait) {
-        CompletableFuture<T> unused =
-                waiting.completeOnTimeout(none, wait.toMillis() + GRACE_MS, TimeUnit.MILLISECONDS);
+        var _ = waiting.completeOnTimeout(none, wait.toMillis() + GRACE_MS, TimeUnit.MILLISECONDS);
     }
 
     @Override

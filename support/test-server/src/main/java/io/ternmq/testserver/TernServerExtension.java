@@ -21,14 +21,14 @@ final class TernServerExtension implements BeforeAllCallback, BeforeEachCallback
     @Override
     public void beforeAll(ExtensionContext context) {
         if (!isSpringTest(context)) {
-            var unused = server(context);
+            var _ = server(context);
         }
     }
 
     @Override
     public void beforeEach(ExtensionContext context) {
         if (!isSpringTest(context)) {
-            var unused = server(context);
+            var _ = server(context);
         } else if (annotation(context).isPresent()) {
             throw new ExtensionConfigurationException("@WithTernServer on " + context.getRequiredTestMethod()
                     + " (expected: on the class, because a Spring test's server belongs to its application context)");

@@ -61,7 +61,7 @@ public final class ReloadingIdentity {
     }
 
     private void reload() {
-        PemIdentity unused = own.reload();
+        var _ = own.reload();
         authorities.ifPresent(Reloading::reload);
     }
 

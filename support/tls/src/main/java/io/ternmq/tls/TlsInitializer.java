@@ -53,7 +53,7 @@ public final class TlsInitializer {
             return true;
         }
         waiting.channel().config().setAutoRead(false);
-        var unused = ready.thenRunAsync(() -> resume(waiting), waiting.executor());
+        var _ = ready.thenRunAsync(() -> resume(waiting), waiting.executor());
         return false;
     }
 

@@ -102,7 +102,7 @@ class ServerTlsTest {
         var tls = new ServerTls(Optional.of(loaded), false);
         ServerIdentity old = tls.identity(nowMs);
 
-        PemFiles unused = PemFiles.make(folder, "server", nowMs + TimeUnit.DAYS.toMillis(2));
+        var _ = PemFiles.make(folder, "server", nowMs + TimeUnit.DAYS.toMillis(2));
 
         assertThat(loaded.status().rejectedRenewal()).isPresent();
         assertThat(tls.identity(nowMs + 60_000)).isSameAs(old);

@@ -173,7 +173,7 @@ final class Run {
             }
         }
         target.backUpFreedSegments(); // the last fault may have been a restore, which leaves a server without a backup
-        boolean unused = Time.await(GOAL_TIMEOUT, POLL_INTERVAL, this::hasReachedGoals);
+        boolean _ = Time.await(GOAL_TIMEOUT, POLL_INTERVAL, this::hasReachedGoals);
         return drain();
     }
 
@@ -213,7 +213,7 @@ final class Run {
 
     private void awaitWorkloads() {
         int applications = Math.max(1, Math.min(2, target.clients().size()));
-        boolean unused = Time.await(RECOVERY_TIMEOUT, POLL_INTERVAL, () -> {
+        boolean _ = Time.await(RECOVERY_TIMEOUT, POLL_INTERVAL, () -> {
             History history = reader.read();
             return history.all(Type.STARTED).size() >= applications
                     || history.stream(Type.EXIT).anyMatch(Operation::isFailed);

@@ -99,7 +99,7 @@ abstract class AdminContract extends TopicContract {
     @Test
     @SuppressWarnings("try") // the subscriptions are only closed
     void aConsumerReportsTheSettingsThatItHasChosen() {
-        try (Subscription unused = mq.consumer(group)
+        try (Subscription _ = mq.consumer(group)
                 .concurrency(3)
                 .retry(Retry.every(Duration.ofSeconds(5)).attempts(4))
                 .on(topic, message -> {})
@@ -260,7 +260,7 @@ abstract class AdminContract extends TopicContract {
 
     @Test
     void aMessageThatExhaustsItsGroupsAttemptsIsDeadLetteredAtOnceWithItsException() {
-        var unused = mq.admin().configureGroup(group, settings -> settings.attempts(2));
+        var _ = mq.admin().configureGroup(group, settings -> settings.attempts(2));
         mq.consumer(group)
                 .on(topic, message -> {
                     throw new IllegalStateException("attempt " + message.attempt());
@@ -362,7 +362,7 @@ abstract class AdminContract extends TopicContract {
         mq.send(bodies.stream().map(body -> Message.to(from).body(body)).toList());
         DeadLetterQueue dead = mq.admin().deadLetters(group);
         long expected = dead.unresolved() + bodies.size();
-        try (var unused = mq.consumer(group)
+        try (var _ = mq.consumer(group)
                 .on(from, message -> {
                     throw new IllegalStateException("no stock");
                 })

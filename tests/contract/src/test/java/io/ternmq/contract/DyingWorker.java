@@ -52,7 +52,7 @@ final class DyingWorker {
     /** The other messages take longer, so none that runs beside the poison finishes. */
     private static void handle(ReceivedMessage message) throws InterruptedException {
         boolean isPoison = message.text().equals("poison");
-        var unused = new CountDownLatch(1).await(isPoison ? 300 : 600, TimeUnit.MILLISECONDS);
+        var _ = new CountDownLatch(1).await(isPoison ? 300 : 600, TimeUnit.MILLISECONDS);
         System.out.println("handled " + message.text() + " in attempt " + message.attempt());
         if (isPoison) {
             Runtime.getRuntime().halt(KILLED);

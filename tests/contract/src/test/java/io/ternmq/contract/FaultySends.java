@@ -67,7 +67,7 @@ final class FaultySends implements AutoCloseable {
             late.add(request);
             fail.run();
         } else {
-            var unused = request.get().thenRunAsync(whenLost).whenComplete((done, failure) -> fail.run());
+            var _ = request.get().thenRunAsync(whenLost).whenComplete((done, failure) -> fail.run());
         }
         return null;
     }

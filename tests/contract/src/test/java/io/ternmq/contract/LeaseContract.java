@@ -478,6 +478,10 @@ abstract class LeaseContract extends TopicContract {
 
     @Test
     void oneReceiveLooksPastExpiredMessages() {
+        assertOneReceiveLooksPastExpiredMessages();
+    }
+
+    private void assertOneReceiveLooksPastExpiredMessages() {
         mq.send(Collections.nCopies(5, Message.to(topic).expireAt(Instant.EPOCH)));
         mq.send(Message.to(topic).body("live"));
         try (Receiver receiver = mq.receiver(group, topic).open()) {
@@ -490,7 +494,7 @@ abstract class LeaseContract extends TopicContract {
     @Test
     void expiredMessagesDoNotUseUpTheRateOfTheirFairKey() {
         mq.admin().configureGroup(group, settings -> settings.fairBy("tenant").ratePerKey(0.01));
-        oneReceiveLooksPastExpiredMessages();
+        assertOneReceiveLooksPastExpiredMessages();
     }
 
     /** A server stores messages with an expiry time singly, and the others as one batch. */

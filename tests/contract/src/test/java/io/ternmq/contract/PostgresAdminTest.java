@@ -24,7 +24,7 @@ class PostgresAdminTest extends AdminContract {
     void aPauseHoldsInOtherProcessesOnceItHasReturned() {
         AtomicInteger handled = new AtomicInteger();
         try (TernMQ other = queue().set("beat", "1s").open();
-                Subscription unused = other.consumer(group)
+                Subscription _ = other.consumer(group)
                         .on(topic, message -> handled.incrementAndGet())
                         .start()) {
             mq.send(Message.to(topic).body("before"));

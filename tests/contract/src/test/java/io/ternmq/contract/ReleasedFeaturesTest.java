@@ -132,7 +132,7 @@ class ReleasedFeaturesTest {
         try (Standby standby = Objects.requireNonNull(Standby.open(directory.resolve("2"), feed, surroundings))) {
             CompletableFuture<Promotion.Result> promotion = standby.promote(Promotion.Mode.FORCED);
             ReleasedFeatures.eventually(() -> {
-                long unused = standby.step();
+                var _ = standby.step();
                 assertThat(promotion).isDone();
             });
             assertThat(promotion).isCompleted();

@@ -416,7 +416,7 @@ class ServerAdminTest {
     @OnEachEngine
     void aRedrivenRequestIsAnOrdinaryMessage(Setup setup) {
         open(setup, 1);
-        var unused = mq.requestAsync(Message.to(topic).body("late"), Duration.ofMinutes(1));
+        var _ = mq.requestAsync(Message.to(topic).body("late"), Duration.ofMinutes(1));
         Lease lease = receive(group);
         lease.deadLetter();
         eventually(() -> assertThat(admin.deadLetters().summaries()).contains(new Summary(group, 1, 1)));

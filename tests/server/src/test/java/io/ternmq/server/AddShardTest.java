@@ -94,7 +94,7 @@ class AddShardTest {
             mq.admin().configureGroup("billing", group -> group.ordered(true));
             subscribeByMqtt("watcher", "devices/#", "-E");
             subscribeByMqtt("worker", "$share/workers/sensors/#", "-E");
-            try (var unused = consume(mq, received)) {
+            try (var _ = consume(mq, received)) {
                 List<Integer> sent = sendWhileAddingAShard(mq);
                 patiently()
                         .untilAsserted(() -> assertThat(received.values())
@@ -107,7 +107,7 @@ class AddShardTest {
         }
         awaitTopicOnSecondShard(0, "orders", "extended 0");
         try (TernMQ mq = open(0);
-                var unused = consume(mq, received)) {
+                var _ = consume(mq, received)) {
             patiently().until(() -> received.containsKey("extended"));
         }
         assertMqttAndKafkaUseBothShards();
@@ -120,7 +120,7 @@ class AddShardTest {
         Map<String, List<Integer>> received = new ConcurrentHashMap<>();
         try (TernMQ mq = open(0)) {
             mq.admin().putTopic("orders", 2);
-            try (var unused = consume(mq, received)) {
+            try (var _ = consume(mq, received)) {
                 var unusedNumbers = sendWhileAddingAShard(mq);
                 mq.admin().putTopic("orders", 3);
                 awaitTopicOnSecondShard(0, "orders", "extended 0");
@@ -182,7 +182,7 @@ class AddShardTest {
         try (var kafka = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             assertThat(kafka.partitionsFor("orders")).hasSize(6);
             for (int partition = 0; partition < 6; partition++) {
-                var unused = kafka.send(new ProducerRecord<>("orders", partition, "k", "kafka 0"))
+                var _ = kafka.send(new ProducerRecord<>("orders", partition, "k", "kafka 0"))
                         .get();
             }
         }
@@ -289,7 +289,7 @@ class AddShardTest {
             api(0).text("PUT", "topics/orders", "{\"partitions\": 1}");
 
             assertThat(Set.copyOf(sendToEachKey(producer, 0).values())).hasSize(2);
-            try (var unused = consume(mq, received)) {
+            try (var _ = consume(mq, received)) {
                 patiently().until(() -> received.size() == KEYS);
             }
             patiently().untilAsserted(() -> assertThat(readOrders(mq, KEYS)).hasSize(KEYS));

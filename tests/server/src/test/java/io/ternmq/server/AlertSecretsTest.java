@@ -123,8 +123,7 @@ class AlertSecretsTest {
                     new CommittedReplies(),
                     SystemEpochClock.INSTANCE)) {
                 SettingKey key = new SettingKey("TERN_ALERT_CHANNEL", "ops");
-                String unused =
-                        new ShardAccess(broker).execute(outcome -> StateCommands.putSetting(key, channel, outcome));
+                String _ = new ShardAccess(broker).execute(outcome -> StateCommands.putSetting(key, channel, outcome));
             }
         }
     }

@@ -182,7 +182,7 @@ class ClosedServerTest {
                 assertThat(code(channel, method)).as(method.getFullMethodName()).isEqualTo(Code.UNAUTHORIZED);
             }
         } finally {
-            boolean unused = channel.shutdownNow().awaitTermination(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            var _ = channel.shutdownNow().awaitTermination(TIMEOUT_MS, TimeUnit.MILLISECONDS);
         }
     }
 

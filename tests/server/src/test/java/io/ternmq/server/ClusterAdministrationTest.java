@@ -61,7 +61,7 @@ class ClusterAdministrationTest {
         var api = new HttpApi(port - HTTP_PORT_BELOW, "");
         try (TernMQ mq = PatientClient.open("tern://127.0.0.1:" + port)) {
             mq.admin().putTopic("jobs", 1);
-            var unused = mq.consumer("workers").on("jobs", job -> {}).start();
+            var _ = mq.consumer("workers").on("jobs", job -> {}).start();
             await().atMost(LONGEST).ignoreExceptions().untilAsserted(() -> {
                 JsonNode members = api.get("groups/workers/members").get("items");
                 assertThat(members).hasSize(1);

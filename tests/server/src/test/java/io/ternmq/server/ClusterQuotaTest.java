@@ -111,7 +111,7 @@ class ClusterQuotaTest {
                     .until(() -> api.get("users/shop/quota").at("/own/bytesIn").asInt() == 100);
         }
         patiently().until(() -> {
-            int unused = send(shop.get(0), "orders?broker=broker-a-shard-1", LARGE);
+            var _ = send(shop.get(0), "orders?broker=broker-a-shard-1", LARGE);
             return nodes.stream()
                     .map(node -> node.node().authentication())
                     .allMatch(users -> users.quotas().sendWaitMs(users.currentPrincipal("shop")) > 60_000);

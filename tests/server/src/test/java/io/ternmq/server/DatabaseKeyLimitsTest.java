@@ -159,7 +159,7 @@ class DatabaseKeyLimitsTest {
         public static void main(String[] arguments) throws IOException {
             TernMQ mq = TernMQ.at(arguments[0]).set("beat", "1s").open();
             Lease lease = hold(mq.receiver(GROUP, TOPIC).open(), Duration.ofSeconds(15));
-            var unused = mq.admin().group(GROUP); // writes a checkpoint
+            var _ = mq.admin().group(GROUP); // writes a checkpoint
             Files.writeString(Path.of(arguments[1]), lease.deadline().toString());
             System.exit(System.in.read());
         }

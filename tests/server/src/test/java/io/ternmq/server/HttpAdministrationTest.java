@@ -100,7 +100,7 @@ class HttpAdministrationTest {
 
     private static String tern(String commandLine) {
         var run = new CommandRun();
-        int unused = run.run(commandLine.split(" ", -1));
+        var _ = run.run(commandLine.split(" ", -1));
         return run.out() + run.err();
     }
 

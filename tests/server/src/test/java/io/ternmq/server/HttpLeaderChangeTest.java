@@ -89,7 +89,7 @@ final class HttpLeaderChangeTest {
         if (server.node().router().metadata().local() != null) {
             return true;
         }
-        var unused = api.send("POST", "cluster/nodes/127.0.0.1:" + port + "/lead", "");
+        var _ = api.send("POST", "cluster/nodes/127.0.0.1:" + port + "/lead", "");
         return false;
     }
 

@@ -54,7 +54,7 @@ class HttpLoginTest {
     void aCallerThatHasLeftCostsNoHash() throws Exception {
         putUser("ada", "lovelace", logInAsRoot());
         for (int i = 0; i < ADMIN_THREADS; i++) {
-            var unused = logIn("busy-" + i);
+            var _ = logIn("busy-" + i);
         }
         await().until(() -> hashed.size() == ADMIN_THREADS);
         try (var impatient = new Socket(InetAddress.getLoopbackAddress(), port)) {
@@ -66,7 +66,7 @@ class HttpLoginTest {
             assertThat(impatient.getInputStream().read()).isNegative();
         }
         awaitEventLoops();
-        var unused = logIn("patient");
+        var _ = logIn("patient");
 
         hashesThatMayEnd.release();
 

@@ -164,6 +164,6 @@ final class KeycloakProcess implements AutoCloseable {
     @Override
     public void close() {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
-        var unused = process.destroyForcibly().onExit().join();
+        var _ = process.destroyForcibly().onExit().join();
     }
 }

@@ -68,7 +68,7 @@ class MqttTest {
         List<String> sent =
                 IntStream.range(0, NAMES).mapToObj(i -> "jobs/" + i + " job").toList();
         String count = Integer.toString(NAMES);
-        try (var unused = sharded(shards, base, port)) {
+        try (var _ = sharded(shards, base, port)) {
             run("mosquitto_sub", "-p", port, "-i", "away", "-c", "-q", "2", "-t", "jobs/+", "-E");
             run("mosquitto_pub", "-p", port, "-q", "1", "-t", "jobs", "-m", "creates the topic");
             run("mosquitto_sub", "-p", port, "-q", "1", "-t", "$share/workers/jobs/+", "-E");
@@ -78,7 +78,7 @@ class MqttTest {
                     .as("named only if there are several")
                     .hasSize(shards == 1 ? 0 : shards);
         }
-        try (var unused = sharded(shards, base, port)) {
+        try (var _ = sharded(shards, base, port)) {
             assertThat(lines(
                             "mosquitto_sub",
                             "-p",
@@ -121,7 +121,7 @@ class MqttTest {
     @Test
     void delayedMessagesOfAllShardsReachAnMqtt31Client() throws Exception {
         String port = Integer.toString(NodePorts.find(1).get(0));
-        try (var unused = sharded(3, NodePorts.find(1).get(0), port)) {
+        try (var _ = sharded(3, NodePorts.find(1).get(0), port)) {
             List<String> subscriber =
                     List.of("mosquitto_sub", "-p", port, "-V", "mqttv31", "-i", "old", "-c", "-q", "2", "-t", "jobs/+");
             run(Stream.concat(subscriber.stream(), Stream.of("-E")).toArray(String[]::new));

@@ -358,7 +358,7 @@ final class MqttWebSocketTest {
             assertThat(gone.connect("stays-away", 0x0E, "wills", "gone")).isZero();
             var api = new HttpApi(port, "");
             await().atMost(PATIENCE).until(() -> {
-                var unused = api.send("POST", "cluster/nodes/127.0.0.1:" + (port + 3) + "/lead", "");
+                var _ = api.send("POST", "cluster/nodes/127.0.0.1:" + (port + 3) + "/lead", "");
                 return leader.ledShards().isEmpty();
             });
             gone.awaitEnd();
@@ -383,7 +383,7 @@ final class MqttWebSocketTest {
             client.subscribed("moves/#", 1);
             var api = new HttpApi(port, "");
             await().atMost(PATIENCE).until(() -> {
-                var unused = api.send("POST", "cluster/nodes/127.0.0.1:" + (port + 3) + "/lead", "");
+                var _ = api.send("POST", "cluster/nodes/127.0.0.1:" + (port + 3) + "/lead", "");
                 return leader.ledShards().isEmpty();
             });
             client.awaitEnd();

@@ -254,7 +254,7 @@ class OpenIdConnectTest {
     }
 
     private String asAdmin(String command) {
-        int unused = tern.run((command + " --timeout 30 --connect 127.0.0.1:" + ports.get(0) + " --credentials "
+        var _ = tern.run((command + " --timeout 30 --connect 127.0.0.1:" + ports.get(0) + " --credentials "
                         + folder.resolve("admin"))
                 .split(" ", -1));
         return tern.out();

@@ -48,7 +48,7 @@ class RetentionHoldsTest {
             queueCommands(api, port, server.node().router().metadata());
             expireTheRest(api);
         }
-        try (var unused = startHurried(settings("data", port, "mqtt.enabled=false"))) {
+        try (var _ = startHurried(settings("data", port, "mqtt.enabled=false"))) {
             expireTheRest(api);
         }
     }
@@ -59,7 +59,7 @@ class RetentionHoldsTest {
         int port = NodePorts.find(1).get(0);
         var api = new HttpApi(port - 3, "");
         String broker = BROKERS.get(0);
-        try (var unused = startHurried(settings("data", port, "server.shards=2"))) {
+        try (var _ = startHurried(settings("data", port, "server.shards=2"))) {
             api.text("PUT", "topics/ticks", "{\"partitions\": 1}");
             api.text("PUT", "topics/orders", "{\"partitions\": 1}");
             for (int i = 0; i < 8; i++) {
@@ -102,7 +102,7 @@ class RetentionHoldsTest {
         assertThat(tern.run("restore", backups, "--without-key", "--hold=0s", "--data=" + folder.resolve("restored")))
                 .as(tern::err)
                 .isZero();
-        try (var unused = startHurried(settings("restored", port))) {
+        try (var _ = startHurried(settings("restored", port))) {
             expireTheRest(api);
         }
     }

@@ -58,7 +58,6 @@ public final class ServerFixture implements AutoCloseable {
         return reader.settings();
     }
 
-    /** The server itself. */
     /** Returns the committed state of the metadata shard. */
     public StateTable state() {
         return server().node().router().metadata().catalog().table();

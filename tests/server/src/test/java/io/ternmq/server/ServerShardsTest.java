@@ -55,7 +55,7 @@ class ServerShardsTest {
     void messagesAreSpreadOverAllShardsAndSurviveARestart() throws Exception {
         var api = new HttpApi(port - 3, "");
         Set<String> brokers = new HashSet<>();
-        try (var unused = start(3)) {
+        try (var _ = start(3)) {
             api.text("PUT", "topics/orders", "{\"partitions\": 1}");
             for (int i = 0; i < 6; i++) {
                 brokers.add(api.json("POST", "topics/orders/messages", "{\"body\": \"m" + i + "\"}")
@@ -69,7 +69,7 @@ class ServerShardsTest {
         List<String> received = new CopyOnWriteArrayList<>();
         try (var fixture = start(3);
                 TernMQ mq = PatientClient.open("tern://" + fixture.address());
-                var unused = mq.consumer("billing")
+                var _ = mq.consumer("billing")
                         .on("orders", message -> received.add(message.id()))
                         .start()) {
             Awaitility.await()
@@ -85,7 +85,7 @@ class ServerShardsTest {
                 TernMQ mq = PatientClient.open("tern://" + fixture.address())) {
             mq.admin().putTopic("orders", 1, Map.of("deduplication.window", "1h"));
             SendReceipt original = mq.send(Message.to("orders").id("a").body("m"));
-            var unused = mq.admin().addShard(2);
+            var _ = mq.admin().addShard(2);
             mq.admin().putTopic("orders", 2);
 
             var repeated = api.json(
@@ -101,7 +101,7 @@ class ServerShardsTest {
     @Tag("slow")
     void aCompactedTopicFromBeforeTheStoredShardCountKeepsItsKeysInTheFirstShard() throws Exception {
         var api = new HttpApi(port - 3, "");
-        try (var unused = start(1)) {
+        try (var _ = start(1)) {
             api.text("PUT", "topics/prices", "{\"partitions\": 1, \"compacted\": true}");
         }
         try (var cluster = ClusteredServer.start(ServerFixture.settings(
@@ -182,7 +182,7 @@ class ServerShardsTest {
     @Test
     void aRestartTakesTheNumberOfShardsFromTheData() throws Exception {
         start(3).close();
-        try (var unused = start(1)) {
+        try (var _ = start(1)) {
             assertThat(new HttpApi(port - 3, "")
                             .send("GET", "topics?broker=" + BROKERS.get(2), "")
                             .statusCode())

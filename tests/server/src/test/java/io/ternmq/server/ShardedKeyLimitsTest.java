@@ -171,7 +171,7 @@ class ShardedKeyLimitsTest {
             var http = new HttpApi(ports.get(0) - 3, "");
             String job = "{\"body\":\"job\",\"properties\":{\"tenant\":\"acme\"}}";
             http.text("POST", "topics/jobs/messages?broker=broker-a-shard-1", job);
-            Lease unused = hold(mq.receiver(GROUP, TOPIC).open(), Duration.ofHours(1));
+            var _ = hold(mq.receiver(GROUP, TOPIC).open(), Duration.ofHours(1));
             http.text("POST", "topics/jobs/messages?broker=broker-a", job);
             jobs.consume(mq, TOPIC);
             node.shard(1).startedNode().close();

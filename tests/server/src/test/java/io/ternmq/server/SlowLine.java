@@ -25,7 +25,7 @@ final class SlowLine implements AutoCloseable {
     /** Relays one connection only, so that a client cannot hide a disconnect by reconnecting. */
     SlowLine(int serverPort, boolean isUploadSlow) throws IOException {
         server.setReceiveBufferSize(STEP_BYTES);
-        var unused = threads.submit(() -> {
+        var _ = threads.submit(() -> {
             try (Socket client = listener.accept()) {
                 listener.close();
                 server.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), serverPort));

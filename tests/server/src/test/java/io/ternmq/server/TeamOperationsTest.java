@@ -568,7 +568,7 @@ class TeamOperationsTest {
         MessageView dead = deadLetter(queue, group, topic, name + " order");
         http.text("PUT", "groups/" + name + "-idle", "");
         http.text("POST", "topics/" + topic + "/messages?delay=1h", "{\"body\": \"later\"}");
-        var unused = queue.prepare(Message.to(topic).body(name + " undecided"));
+        var _ = queue.prepare(Message.to(topic).body(name + " undecided"));
         operator.schedules().put(schedule(name, topic, name));
         JobAdmin.Job job =
                 operator.deadLetters().startRetry(group, new DeadLetterAdmin.Redrive(List.of("missing"), 1_000, null));

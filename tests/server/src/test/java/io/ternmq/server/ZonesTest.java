@@ -145,7 +145,7 @@ class ZonesTest {
         List<NodeAddress> removed = List.of(NodeAddress.parse(address(leaving)));
         stop(leaving);
         patiently().untilAsserted(() -> {
-            boolean unused = new Reconfiguration(null).replace(group, members, removed, List.of(staged));
+            var _ = new Reconfiguration(null).replace(group, members, removed, List.of(staged));
             transferTo(coming);
         });
 
@@ -210,7 +210,7 @@ class ZonesTest {
 
         Configurations() {
             sample();
-            var unused = sampler.scheduleWithFixedDelay(this::sample, 0, 5, TimeUnit.MILLISECONDS);
+            var _ = sampler.scheduleWithFixedDelay(this::sample, 0, 5, TimeUnit.MILLISECONDS);
         }
 
         private synchronized void sample() {
@@ -237,7 +237,7 @@ class ZonesTest {
 
         @Override
         public void close() {
-            var unused = sampler.shutdownNow();
+            var _ = sampler.shutdownNow();
         }
     }
 
@@ -260,7 +260,7 @@ class ZonesTest {
         assertNothingIsLost();
 
         stop(0, 1, 2, 3, 4);
-        var unused = ClusteredServer.rescueAll(config(4), folder.resolve("n4"));
+        var _ = ClusteredServer.rescueAll(config(4), folder.resolve("n4"));
         founders = List.of(4);
         start(IntStream.of(4));
         assertThat(running.get(4).shard(1).layout().replicas()).isEqualTo(3);
@@ -272,7 +272,7 @@ class ZonesTest {
         found("cluster.replicas=3");
         stop(0, 1, 2, 3, 4);
 
-        var unused = ClusteredServer.rescueAll(config(4), folder.resolve("n4"));
+        var _ = ClusteredServer.rescueAll(config(4), folder.resolve("n4"));
         founders = List.of(4);
         start(IntStream.of(4));
 
@@ -289,7 +289,7 @@ class ZonesTest {
 
     private void send(Producer producer) {
         String body = UUID.randomUUID().toString();
-        var unused = producer.send(Message.to("orders").body(body));
+        var _ = producer.send(Message.to("orders").body(body));
         sent.add(body);
     }
 
@@ -298,7 +298,7 @@ class ZonesTest {
         patiently().untilAsserted(() -> api(4).get("topics"));
         try (TernMQ mq = open()) {
             send(mq.producer().timeout(PATIENCE).open());
-            try (var unused = mq.consumer("group-" + sent.size())
+            try (var _ = mq.consumer("group-" + sent.size())
                     .on("orders", message -> received.add(message.text()))
                     .start()) {
                 patiently().untilAsserted(() -> assertThat(received).containsAll(sent));

@@ -169,7 +169,7 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
     }
 
     private void every(long pauseMs, Runnable task) {
-        var unused = timer.scheduleWithFixedDelay(
+        var _ = timer.scheduleWithFixedDelay(
                 () -> {
                     try {
                         task.run();

@@ -81,7 +81,7 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
 
     @Override
     public int shardNumber(String brokerName) {
-        var unused = engine.serverAdmin().shard(brokerName);
+        var _ = engine.serverAdmin().shard(brokerName);
         return 0;
     }
 
@@ -168,7 +168,7 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
                 take.count(),
                 Duration.ofMillis(Math.max(1, take.leaseMs())),
                 Duration.ofMillis(waitMs)));
-        var unused = cancelled.thenRun(() -> leasing.complete(List.of()));
+        var _ = cancelled.thenRun(() -> leasing.complete(List.of()));
         return leasing;
     }
 
@@ -209,7 +209,7 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
                         LeasedMessage lease = left.remove();
                         // Dead-letter the message if the lease of its final attempt has expired.
                         if (lease.message().attempt() > group.attempts()) {
-                            var unused = member.deadLetter(lease, "");
+                            var _ = member.deadLetter(lease, "");
                         } else {
                             String text = texts.format(leases.detach(lease));
                             messages.add(new Leased(
@@ -222,7 +222,7 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
                     return new Taken(messages, List.of());
                 })
                 .whenComplete((taken, failure) -> left.forEach(lease -> {
-                    var unused = member.release(lease);
+                    var _ = member.release(lease);
                 }));
     }
 

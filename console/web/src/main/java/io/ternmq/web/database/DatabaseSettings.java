@@ -113,7 +113,7 @@ final class DatabaseSettings implements SettingStore {
     }
 
     private void update(String name, UnaryOperator<Optional<String>> change) {
-        var unused = EngineFailures.call(() -> state.update(SPACE, name, change));
+        var _ = EngineFailures.call(() -> state.update(SPACE, name, change));
         refresh();
     }
 

@@ -66,16 +66,15 @@ final class EngineFailures {
     }
 
     static <T> void respond(CompletableFuture<T> outcome, Caller caller, Callback<T> callback) {
-        var unused =
-                outcome.whenComplete((result, failure) -> caller.callerLoop().execute(() -> {
-                    RejectedException rejection = failure == null ? null : of(failure);
-                    if (rejection == null) {
-                        callback.onSuccess(result);
-                    } else if (rejection.errorCode() == ErrorCode.OUTCOME_UNKNOWN) {
-                        callback.onUnknown(rejection.detail());
-                    } else {
-                        callback.onRejected(rejection);
-                    }
-                }));
+        var _ = outcome.whenComplete((result, failure) -> caller.callerLoop().execute(() -> {
+            RejectedException rejection = failure == null ? null : of(failure);
+            if (rejection == null) {
+                callback.onSuccess(result);
+            } else if (rejection.errorCode() == ErrorCode.OUTCOME_UNKNOWN) {
+                callback.onUnknown(rejection.detail());
+            } else {
+                callback.onRejected(rejection);
+            }
+        }));
     }
 }

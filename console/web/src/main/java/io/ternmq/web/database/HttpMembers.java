@@ -117,7 +117,7 @@ final class HttpMembers implements AutoCloseable {
                 Ordering.KEYS,
                 Optional.empty(),
                 StartAt.EARLIEST);
-        var unused = engine.join(options, () -> {}).whenComplete((member, failure) -> {
+        var _ = engine.join(options, () -> {}).whenComplete((member, failure) -> {
             boolean unusedDone = failure == null
                     ? membership.member.complete(member)
                     : membership.member.completeExceptionally(failure);
@@ -141,7 +141,7 @@ final class HttpMembers implements AutoCloseable {
         Map.copyOf(joined).forEach((key, membership) -> {
             if (!membership.isSyncing && membership.member.isDone()) {
                 membership.isSyncing = true;
-                var unused = engine.detachedLeases()
+                var _ = engine.detachedLeases()
                         .sync(key.group, key.topic)
                         .whenComplete((held, failure) -> synced(key, membership, held));
             }
@@ -172,7 +172,7 @@ final class HttpMembers implements AutoCloseable {
     private void leave(Key key, Membership membership) {
         if (joined.remove(key, membership)) {
             membership.charge.resize(0);
-            var unused = membership.member.thenAccept(GroupMember::close);
+            var _ = membership.member.thenAccept(GroupMember::close);
         }
     }
 

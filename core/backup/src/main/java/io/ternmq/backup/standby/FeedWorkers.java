@@ -49,7 +49,7 @@ final class FeedWorkers {
     /** Waits until a call ends or {@link #wake} is called, but at most the given time. */
     void await(long timeoutMs) throws InterruptedException {
         if (wakeUps.tryAcquire(timeoutMs, TimeUnit.MILLISECONDS)) {
-            int unused = wakeUps.drainPermits();
+            var _ = wakeUps.drainPermits();
         }
     }
 }

@@ -38,7 +38,7 @@ public final class PendingFence implements AutoCloseable {
         if (exists(data)) {
             Fence fence = Fence.parse(Files.readString(file(data), StandardCharsets.ISO_8859_1));
             LOG.warn("The first site is not fenced yet. Trying {} until it responds", feed.location());
-            Thread unused = Bounded.start("tern-fence", () -> pending.run(fence, feed, file(data)));
+            Thread _ = Bounded.start("tern-fence", () -> pending.run(fence, feed, file(data)));
         }
         return pending;
     }
@@ -61,7 +61,7 @@ public final class PendingFence implements AutoCloseable {
             } else {
                 LOG.error("Another standby was promoted before this one. Stop one of the two sites");
                 if (!feed.isDirect()) { // this site's own continuous backup then fences it
-                    Fence unused = feed.fence(
+                    var _ = feed.fence(
                             new Fence(fence.successor(), fence.successorHistory(), winner, fence.successorHistory()));
                 }
             }

@@ -194,7 +194,7 @@ public final class Promotion {
 
     private static @Nullable Exception failureOf(CompletableFuture<Fence> done) {
         try {
-            Fence unused = FeedWorkers.resultOf(done);
+            var _ = FeedWorkers.resultOf(done);
             return null;
         } catch (IOException | RuntimeException e) {
             return e;

@@ -170,7 +170,7 @@ record SiteChange(StandbyDirectory directory, Restore.LogOpener opener) {
             CommitDecisions decisions = CommitDecisions.of(logs.get(0));
             for (ShardLog opened : metadataLast(copy)) {
                 DataFormat.raise(directory.data(), opened.featureLevel());
-                boolean unused = opened.log().checkpointNow(opened.log().lastTimeMs());
+                var _ = opened.log().checkpointNow(opened.log().lastTimeMs());
                 var restored = new RestoredSettings(opened);
                 if (!isPlanned && opened.log().endPosition() > 0) {
                     RestoredTransactions.end(opened, decisions);

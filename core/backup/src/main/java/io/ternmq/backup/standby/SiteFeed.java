@@ -87,7 +87,7 @@ final class SiteFeed extends Feed {
     @Override
     Source survey(String standby, String current, String site) throws IOException {
         destination = destination(standby);
-        Site unused = admin().backups().follow(destination, FeatureLevel.NEWEST.number());
+        var _ = admin().backups().follow(destination, FeatureLevel.NEWEST.number());
         String found = Objects.requireNonNull(admin().backups().status().history());
         // A site that has lost its disk must not replace the only copy of its data with an empty one.
         if (!current.isEmpty()

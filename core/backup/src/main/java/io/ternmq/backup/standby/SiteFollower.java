@@ -286,7 +286,7 @@ final class SiteFollower implements AutoCloseable {
         Optional<Seed> unfinished = Optional.ofNullable(seed);
         unfinished.ifPresent(Seed::cancel);
         feed.stop();
-        var unused = Objects.requireNonNullElse(call, CompletableFuture.completedFuture(this))
+        var _ = Objects.requireNonNullElse(call, CompletableFuture.completedFuture(this))
                 .whenComplete((result, thrown) -> {
                     feed.disconnect();
                     unfinished.ifPresent(Seed::delete);

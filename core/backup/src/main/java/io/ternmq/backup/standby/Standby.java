@@ -105,7 +105,7 @@ public final class Standby implements AutoCloseable {
                 DiskDirectory.open(path),
                 surroundings.clock,
                 ShardListener.NO_OP);
-        Path unused = OwnerOnly.createDirectories(StandbyDirectory.work(data));
+        var _ = OwnerOnly.createDirectories(StandbyDirectory.work(data));
         var change = new SiteChange(new StandbyDirectory(data), opener.apply(ofCopy));
         return change.prepare(feed, opener.apply(ofSite)) ? new Standby(feed, change, surroundings) : null;
     }
@@ -143,7 +143,7 @@ public final class Standby implements AutoCloseable {
             decision = current.promotion.step();
         } catch (IOException | RuntimeException rejection) {
             running = null;
-            long unused = follower.surveyNow();
+            var _ = follower.surveyNow();
             publish(follower.phase());
             current.result.completeExceptionally(rejection);
             return;
@@ -154,7 +154,7 @@ public final class Standby implements AutoCloseable {
         }
         follower.close();
         String id = copy.directory().id();
-        var unused = workers.start(() -> {
+        var _ = workers.start(() -> {
             feed.withdraw(id); // if this fails, the report expires by itself
             return id;
         });

@@ -240,7 +240,7 @@ final class StandbyCopy implements AutoCloseable {
                     throw new IOException(directory + ": the disk is full");
                 }
                 windowBytes = log.endPosition() == at ? 2 * windowBytes : APPEND_BYTES;
-                int unused = log.workOnCheckpoint(log.lastTimeMs());
+                var _ = log.workOnCheckpoint(log.lastTimeMs());
             }
         } catch (DivergentEntryException e) {
             throw GapException.divergence("shard " + shard + " of the first site has another log: " + e.getMessage());

@@ -332,7 +332,7 @@ public final class Authentication implements Authenticator {
         }
         List<UserSecret> secrets = validSecrets(user);
         if (secrets.isEmpty()) { // so that the duration does not tell whether the user exists
-            byte[] unused = Scram.verify(proof, new byte[1]);
+            var _ = Scram.verify(proof, new byte[1]);
         }
         for (UserSecret secret : secrets) {
             byte[] signature = secret.verify(proof);

@@ -71,7 +71,7 @@ public final class CertificateNames {
                                     ? "\\" + found.group()
                                     : found.group()));
             // A malformed replacement fails only on a match, so try it with a pattern that has the same groups.
-            var unused = Pattern.compile("|" + expression).matcher("").replaceFirst(checked);
+            var _ = Pattern.compile("|" + expression).matcher("").replaceFirst(checked);
             return new Rule(pattern, checked, letterCase);
         } catch (PatternSyntaxException malformed) {
             throw new IllegalArgumentException(

@@ -6,6 +6,7 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -140,7 +141,7 @@ public final class LoginThrottle {
 
     /** Records a failure that is no guess. It neither extends a backoff nor lifts one. */
     synchronized void usedExpiredSecret(HostAddress from, String name) {
-        History unused = addToReport(new Source(from.withoutPort(), name), true, clock.time());
+        var _ = addToReport(new Source(from.withoutPort(), name), true, clock.time());
     }
 
     /** Records a failed proof that may have been made with a replaced password. */
@@ -228,6 +229,6 @@ public final class LoginThrottle {
             records.values().removeIf(record -> nowMs - record.lastMs > EXPIRY_MS);
             isEmpty = records.isEmpty();
         }
-        return failures;
+        return Collections.unmodifiableList(failures);
     }
 }

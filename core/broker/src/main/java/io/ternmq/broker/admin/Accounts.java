@@ -265,7 +265,7 @@ public final class Accounts implements AccountAdmin {
     @Override
     public QuotaView changeQuota(String name, Quota limits, List<Quota.Kind> removed, boolean createsUser) {
         caller.requireAdmin();
-        Quotas.Meter unused = meter();
+        var _ = meter();
         limits.checkLimits();
         boolean isDefault = name.equals(Quota.DEFAULT_USER);
         if (!isDefault) {
@@ -414,7 +414,7 @@ public final class Accounts implements AccountAdmin {
         return store.committed().all(AccountRecords.TOKENS).entrySet().stream()
                 .filter(row -> !Revocations.isRevocation(row.getKey()))
                 .map(Map.Entry::getValue)
-                .sorted(Comparator.comparing(AccessToken::createdMs))
+                .sorted(Comparator.comparingLong(AccessToken::createdMs))
                 .toList();
     }
 

@@ -128,7 +128,7 @@ public final class AdminExecutor implements AutoCloseable {
      * one-second server run.
      */
     public void schedulePeriodic(long periodMs, Consumer<AdminService> work) {
-        var unused = threads.scheduleWithFixedDelay(
+        var _ = threads.scheduleWithFixedDelay(
                 () -> {
                     try {
                         work.accept(new AdminService(Principal.OWNER, Owner.SERVER, shared));
@@ -192,7 +192,7 @@ public final class AdminExecutor implements AutoCloseable {
         threads.getQueue().clear();
         threads.shutdown();
         try {
-            boolean unused = threads.awaitTermination(STOP_MS_MAX, TimeUnit.MILLISECONDS);
+            var _ = threads.awaitTermination(STOP_MS_MAX, TimeUnit.MILLISECONDS);
             boolean unusedLocked = running.writeLock().tryLock(STOP_MS_MAX, TimeUnit.MILLISECONDS); // never released
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -102,7 +102,6 @@ public final class AdminService {
         return new Consumption(readAccess());
     }
 
-    /** Returns the message operations, including raw reads of any topic. Requires the reader role. */
     /** See {@link Messages#find}. Needs the right to browse the topic. */
     public void findRecords(MessageKeyQuery query, RecordSink sink) {
         shard.principal().requireBrowse(query.topic());

@@ -292,7 +292,7 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
 
     private String putIfAbsent(TopicConfig config) {
         if (shard.catalog().topic(config.name()) == null) {
-            Topic unused = shard.execute(outcome -> StateCommands.putTopicIfAbsent(config, outcome));
+            Topic _ = shard.execute(outcome -> StateCommands.putTopicIfAbsent(config, outcome));
         }
         return config.name();
     }
@@ -300,7 +300,7 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
     /** Returns null if the dead letter no longer exists. */
     private @Nullable MessageRecord read(Resend resend, Topic dead, long offset) {
         List<MessageRecord> found = new ArrayList<>(1);
-        ReadResult unused = shard.shard()
+        ReadResult _ = shard.shard()
                 .reader()
                 .read(
                         dead.queueNo(0),
@@ -329,7 +329,7 @@ public final class DeadLetters extends DeadLetterRules<Topic> {
     @Override
     protected long deleteBefore(Topic topic, long end) {
         long begin = offsets(topic).begin();
-        List<Long> unused =
+        List<Long> _ =
                 shard.execute(outcome -> Purge.before(topic.name(), List.of(0), List.of(end), shard.queues(), outcome));
         ResolvedPages.Changes pages =
                 new ResolvedPages(shard.shard().catalog().table(), topic.name(), topic.queueNo(0)).takeChanges(end);

@@ -83,7 +83,7 @@ public final class Definitions implements DefinitionRules.Storage {
             GroupConfig existing = shard.catalog().group(group.name());
             check("group " + group.name(), () -> {
                 GroupConfig config = config(group, existing);
-                GroupRates unused = GroupRates.of(config);
+                var _ = GroupRates.of(config);
                 return Attributes.problem(config, existing == null ? Map.of() : existing.attributes());
             });
         }

@@ -280,7 +280,7 @@ public final class Groups implements GroupAdmin {
     @Override
     public GroupView delete(String name) {
         GroupView before = get(name);
-        boolean unused = remove(name, true);
+        var _ = remove(name, true);
         return before;
     }
 

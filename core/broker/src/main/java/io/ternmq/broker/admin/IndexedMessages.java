@@ -86,7 +86,7 @@ final class IndexedMessages implements SearchRules.Storage<MessageView> {
                         return true;
                     }
                     found.add(message);
-                    boolean unused = size.add(message, message.body().length);
+                    var _ = size.add(message, message.body().length);
                     return found.size() < countMax && !size.isFull() && !isEnough.test(message);
                 });
         return found;

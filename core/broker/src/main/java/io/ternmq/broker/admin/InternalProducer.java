@@ -103,7 +103,7 @@ public final class InternalProducer implements Client {
     /** Like {@link #send}, but also succeeds if the message is left waiting for a shard that does not respond. */
     public void sendEventually(ProduceRequest produceRequest) {
         ForwardQueues.StoredAt accepted = accept(produceRequest).stored;
-        var unused = ShardAccess.awaitChange(arrival(accepted).exceptionally(late -> accepted));
+        var _ = ShardAccess.awaitChange(arrival(accepted).exceptionally(late -> accepted));
     }
 
     record Accepted(String id, ForwardQueues.StoredAt stored) {}

@@ -65,6 +65,7 @@ public final class MessageViews {
                 : FormerPosition.origin(shard.reader(), shard.queues(), topic.queueNo(record.queueId()), record);
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     private static MessageView of(
             MessageRecord record,
             long origin,

@@ -180,7 +180,7 @@ public final class Messages implements MessageAdmin {
         long[] positions = candidates(query);
         MatchingRecords matching = new MatchingRecords(query, sink);
         for (int i = 0; i < positions.length && matching.wantsMore(); i++) {
-            boolean unused = shard.reader().readAt(positions[i], onlyVisible(matching), shard.scratch());
+            var _ = shard.reader().readAt(positions[i], onlyVisible(matching), shard.scratch());
         }
     }
 
@@ -262,7 +262,7 @@ public final class Messages implements MessageAdmin {
     MessageView at(long position, int bodyBytesMax) {
         MessageView[] found = {null};
         MessageRecord record = new MessageRecord();
-        boolean unused = read(position, (buffer, index, length, offset) -> {
+        boolean _ = read(position, (buffer, index, length, offset) -> {
             found[0] = MessageViews.of(record.wrap(buffer, index, length), bodyBytesMax, shard);
             return true;
         });

@@ -65,7 +65,7 @@ public final class MetadataReplicator {
 
     /** Applies a snapshot that another node has pushed, except for what is outdated. Throws the first rejection. */
     public static void apply(AdminService admin, MetadataSnapshot snapshot) {
-        boolean unused = apply(admin.shard(), snapshot, (what, change) -> change.getAsBoolean());
+        boolean _ = apply(admin.shard(), snapshot, (what, change) -> change.getAsBoolean());
     }
 
     /** Returns whether the shard now matches the snapshot. */

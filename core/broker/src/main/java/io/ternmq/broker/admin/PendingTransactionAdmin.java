@@ -53,7 +53,7 @@ public final class PendingTransactionAdmin implements TransactionAdmin {
 
     private boolean goesTo(Set<String> topics, HalfMessage half) {
         boolean[] matches = {false};
-        boolean unused = messages.read(half.position(), (buffer, index, length, offset) -> {
+        boolean _ = messages.read(half.position(), (buffer, index, length, offset) -> {
             String topic = new MessageRecord().wrap(buffer, index, length).property(PropertyNames.REAL_TOPIC);
             matches[0] = topic != null && topics.contains(topic);
             return true;
@@ -87,7 +87,7 @@ public final class PendingTransactionAdmin implements TransactionAdmin {
     public void resume(long position) {
         shard.principal().requireOperator();
         List<Transactions.Resumed> found = new ArrayList<>(1);
-        boolean unused = messages.read(position, (buffer, index, length, offset) -> {
+        boolean _ = messages.read(position, (buffer, index, length, offset) -> {
             MessageRecord record = new MessageRecord().wrap(buffer, index, length);
             return record.topic().equals(Names.DISCARDED_HALF_TOPIC)
                     && found.add(shard.shard().transactions().resumed(record));

@@ -33,7 +33,7 @@ public final class RedriveFloor {
 
     private static boolean hasFence(Shard shard, int queueNo, RedrivenLetters marks, ReadScratch scratch) {
         var isFound = new MutableBoolean();
-        ReadResult unused = shard.reader()
+        ReadResult _ = shard.reader()
                 .read(
                         queueNo,
                         marks.fenceOffset(),

@@ -10,7 +10,7 @@ public final class ReplicationFactorRecorder {
 
     /** Returns once the factor is committed. Call on the metadata shard. Throws a rejection. */
     public static void store(AdminExecutor executor, int replicas) {
-        boolean unused = executor.callAs(Principal.OWNER, admin -> {
+        boolean _ = executor.callAs(Principal.OWNER, admin -> {
             admin.shard().change(decision -> {
                 decision.requireSpace(Decision.RECORDS_BYTES);
                 decision.put(ReplicationFactor.KEY, replicas);

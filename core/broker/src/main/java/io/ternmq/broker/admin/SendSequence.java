@@ -50,7 +50,7 @@ final class SendSequence {
      */
     void await(Runnable onSent) {
         var all = CompletableFuture.allOf(sends.stream().map(Send::accepted).toArray(CompletableFuture<?>[]::new));
-        var unused = ShardAccess.awaitChange(all.handle((done, failure) -> true));
+        var _ = ShardAccess.awaitChange(all.handle((done, failure) -> true));
         for (Send send : sends) {
             InternalProducer.Accepted accepted;
             try {

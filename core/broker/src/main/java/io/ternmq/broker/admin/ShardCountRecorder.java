@@ -34,7 +34,7 @@ public final class ShardCountRecorder {
 
     /** Stores the count before clients create topics, or else as soon as possible. Call on the metadata shard. */
     public void start(AdminExecutor executor) {
-        boolean unused = executor.callAs(Principal.OWNER, admin -> {
+        boolean _ = executor.callAs(Principal.OWNER, admin -> {
             work(admin);
             return true;
         });
@@ -52,7 +52,7 @@ public final class ShardCountRecorder {
     }
 
     private static void change(AdminExecutor executor, Predicate<Decision> rule) {
-        boolean unused = executor.callAs(Principal.OWNER, admin -> {
+        boolean _ = executor.callAs(Principal.OWNER, admin -> {
             change(admin.shard(), rule);
             return true;
         });

@@ -114,7 +114,7 @@ public final class TimedMessages implements TimerAdmin {
         });
         read(chunk, (buffer, index, length, offset) -> {
             if (chunk.offsets().contains(offset) && TimerKey.isFor(topic, record.wrap(buffer, index, length))) {
-                boolean unused = sink.accept(buffer, index, length, offset);
+                var _ = sink.accept(buffer, index, length, offset);
             }
             return true;
         });
@@ -183,7 +183,7 @@ public final class TimedMessages implements TimerAdmin {
         for (NextTimers.PendingTimer timer :
                 find(key.topic(), key.uniqueKey(), NextTimers.COUNT_MAX).timers()) {
             if (copy[0] == null && timer.isTimer() && timer.key().equals(key)) {
-                boolean unused = messages.read(position(timer), (buffer, index, length, offset) -> {
+                boolean _ = messages.read(position(timer), (buffer, index, length, offset) -> {
                     MessageRecord record = new MessageRecord().wrap(buffer, index, length);
                     copy[0] = ResendRequest.of(record, key.topic())
                             .toQueueOf(record)

@@ -361,7 +361,7 @@ public final class Topics implements TopicAdmin {
     @Override
     public TopicView delete(String name) {
         TopicView before = get(name);
-        boolean unused = remove(name);
+        var _ = remove(name);
         return before;
     }
 

@@ -19,7 +19,7 @@ public interface Arrivals {
 
     /** Like {@link #await(int, long)}, and responds on the client's event loop. */
     default void await(Client client, int destination, long offset, Callback<ForwardQueues.StoredAt> callback) {
-        var unused = await(destination, offset)
+        var _ = await(destination, offset)
                 .whenComplete((stored, failure) -> client.replies().run(() -> {
                     if (failure instanceof RejectedException late) {
                         callback.onUnknown(late.detail());

@@ -116,7 +116,7 @@ public final class Broker implements AutoCloseable {
         this.queueOwnership = new QueueOwnership(shard, membership);
         membership.addDepartureListener(queueOwnership::onMemberLeft);
         this.locking = new QueueLocking(membership);
-        boolean unused = shard.submit(locking.restore());
+        var _ = shard.submit(locking.restore());
     }
 
     /**
@@ -390,7 +390,7 @@ public final class Broker implements AutoCloseable {
 
     /** Submits the command, dropping it if the shard is busy. For commands that are repeated soon anyway. */
     public void submitQuietly(Command command) {
-        boolean unused = shard.enqueue(command);
+        var _ = shard.enqueue(command);
     }
 
     /**

@@ -132,7 +132,7 @@ public final class QueueLocking {
             boolean lacksMemory =
                     isNew && !decision.memory().hasHeadroom(MemoryUse.METADATA, growthBytes + write.growthBytes());
             if (lacksMemory) {
-                String unused = decision.memory().reportRejection(MemoryUse.METADATA, group);
+                var _ = decision.memory().reportRejection(MemoryUse.METADATA, group);
             }
             if (lacksMemory || (isNew && settings.isFull()) || !decision.hasSpace(Decision.RECORDS_BYTES)) {
                 unpersisted.add(queue);

@@ -77,7 +77,7 @@ public final class QueueOwnership {
      */
     public Command commit(CommittedOffset offset, Connection connection, Outcome<CommittedOffset> outcome) {
         QueueClaim claim = claim(offset.group(), offset.topic(), offset.queueId(), connection);
-        boolean unused = claim != null && mayRead(claim, connection);
+        var _ = claim != null && mayRead(claim, connection);
         return commit(offset, claim, outcome);
     }
 

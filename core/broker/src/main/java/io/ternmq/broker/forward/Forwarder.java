@@ -72,7 +72,7 @@ public final class Forwarder implements Arrivals, AutoCloseable {
     }
 
     private void onAppended() {
-        int[] unused = watch.drain();
+        var _ = watch.drain();
         queues.values().forEach(QueueForwarder::wake);
     }
 
@@ -84,7 +84,7 @@ public final class Forwarder implements Arrivals, AutoCloseable {
     @Override
     public CompletableFuture<ForwardQueues.StoredAt> await(int destination, long offset) {
         var arrived = new CompletableFuture<ForwardQueues.StoredAt>();
-        var unused = queue(destination)
+        var _ = queue(destination)
                 .receipts()
                 .await(offset)
                 .thenCompose(stored ->
@@ -102,7 +102,7 @@ public final class Forwarder implements Arrivals, AutoCloseable {
         threads.shutdown();
         queues.values().forEach(QueueForwarder::stop);
         try {
-            boolean unused = threads.awaitTermination(STOP_MS_MAX, TimeUnit.MILLISECONDS);
+            var _ = threads.awaitTermination(STOP_MS_MAX, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -145,7 +145,7 @@ final class QueueForwarder {
             return true;
         }
         List<ForwardMark> stored = new ArrayList<>();
-        ReadResult unused = read(
+        ReadResult _ = read(
                 queueNo,
                 found.offset(),
                 ONE,

@@ -436,6 +436,7 @@ public final class Membership {
      * Chooses which of two producers with the same client id receives replies. The connected producer keeps the id if
      * the new one is a different user, so that replies cannot be stolen.
      */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     private static Member replyTarget(Member present, Member joining) {
         String owner = present.principal().name();
         boolean isTakeover = present.connection() != joining.connection()
@@ -444,6 +445,7 @@ public final class Membership {
         return isTakeover ? present : joining;
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     private void unindexProducer(Member member) {
         producersById.computeIfPresent(
                 member.clientId(), (id, known) -> known.connection() == member.connection() ? null : known);

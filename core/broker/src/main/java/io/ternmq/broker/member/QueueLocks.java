@@ -3,6 +3,7 @@ package io.ternmq.broker.member;
 import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,7 +97,7 @@ public final class QueueLocks {
             }
         }
         removeIfEmpty(group, holders);
-        return freed;
+        return Collections.unmodifiableList(freed);
     }
 
     synchronized Limit.Use use() {

@@ -128,7 +128,7 @@ public final class ConsumeService {
             CommittedOffset offset = new CommittedOffset(request.group(), request.topic(), request.queueId(), valid);
             // If the shard is too busy, the commit is dropped; the client soon sends another.
             guard.beforeCommit(client, offset, IGNORED, () -> {
-                boolean unused = client.submit(broker.queueOwnership().commit(offset, claim, Outcome.ignored()));
+                var _ = client.submit(broker.queueOwnership().commit(offset, claim, Outcome.ignored()));
             });
         }
     }
@@ -143,7 +143,7 @@ public final class ConsumeService {
         try {
             client.principal().requireReceive(request.topic(), request.group());
             GroupConfig group = rules.group(client::owner, request.group());
-            Topic unused = topic(request.topic(), request.queueId());
+            var _ = topic(request.topic(), request.queueId());
             job = new ReceiveJob(this, client, request, callback, group.retryMax(), limiter(group, client));
         } catch (RejectedException rejection) {
             callback.onRejected(rejection);
@@ -161,7 +161,7 @@ public final class ConsumeService {
      */
     public void readAt(Client client, long[] positions, FoundRecord found, Callback<Boolean> callback) {
         client.principal().requireRead();
-        boolean unused = readOnReaderThread(
+        boolean _ = readOnReaderThread(
                 client,
                 scratch -> {
                     MessageRecord record = new MessageRecord();
@@ -205,7 +205,7 @@ public final class ConsumeService {
             Callback<T> callback,
             Function<LongPoll<T>, Command> command) {
         try {
-            Topic unused = check(client, request.group(), request.topic(), request.queueId());
+            var _ = check(client, request.group(), request.topic(), request.queueId());
         } catch (RejectedException rejection) {
             callback.onRejected(rejection);
             return;
@@ -266,14 +266,13 @@ public final class ConsumeService {
         Connection member = client.member();
         if (member != null) {
             broker.membership().leaveConsumers(member, group);
-            boolean unused =
-                    client.submit(broker.shard().leases().leave(group, member.remoteAddress(), Outcome.ignored()));
+            var _ = client.submit(broker.shard().leases().leave(group, member.remoteAddress(), Outcome.ignored()));
         }
     }
 
     /** Removes the client from one canary lane of a topic. The client stays a member of the group. */
     public void leave(Client client, String group, String topic, LaneMember lane) {
-        boolean unused = client.submit(broker.shard().leases().leaveLane(group, topic, lane, Outcome.ignored()));
+        var _ = client.submit(broker.shard().leases().leaveLane(group, topic, lane, Outcome.ignored()));
     }
 
     public SettlementService settlements() {
@@ -296,7 +295,7 @@ public final class ConsumeService {
      */
     public Topic check(Client client, String group, String topic, int queueId) {
         client.principal().requireReceive(topic, group);
-        GroupConfig unused = rules.group(client::owner, group);
+        GroupConfig _ = rules.group(client::owner, group);
         return topic(topic, queueId);
     }
 

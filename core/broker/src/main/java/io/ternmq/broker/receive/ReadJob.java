@@ -359,7 +359,7 @@ final class ReadJob implements LongPoll.Requester<Boolean> {
     }
 
     private void readOnReaderThread() {
-        boolean unused = consumeService.readOnReaderThread(
+        boolean _ = consumeService.readOnReaderThread(
                 client,
                 scratch -> read(scratch, false),
                 limits.bytesMax(),

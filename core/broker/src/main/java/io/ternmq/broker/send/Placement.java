@@ -94,6 +94,7 @@ final class Placement {
     }
 
     /** Returns the command that stores the message directly in its target queue. */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     SendCommand immediate(Request request, RecordWriter writer) {
         EncodedMessage message = writeDue(request, writer, request.topic().name(), request.queueId());
         if (request.topic().isCompacted()) {
@@ -295,6 +296,7 @@ final class Placement {
                 request, writer, deduplicated(request, writer, message, AppendRule.NONE), queueNo, null, message);
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     private SendCommand atTime(Request request, RecordWriter writer, TimerKey key) {
         EncodedMessage message = write(request, writer, Names.TIMER_TOPIC, 0);
         AppendRule rule;

@@ -152,7 +152,7 @@ class DeadLettersTest {
         var marks = DeadLetterMarks.MARKS.key(topic, "broker", "0");
         assertThat(shard.catalog().table().get(marks)).isNotNull();
         shard.catalog().addTopicListener(name -> {
-            boolean unused = shard.submit(StateCommand.read(
+            boolean _ = shard.submit(StateCommand.read(
                     Outcome.ignored(),
                     decision -> hasMarks.complete(decision.state().table().get(marks) != null)));
         });
@@ -294,7 +294,7 @@ class DeadLettersTest {
     }
 
     private void send(String topic, Map<String, String> properties, int bytes) {
-        SentMessage unused = call(admin ->
+        SentMessage _ = call(admin ->
                 admin.shard().producer().send(new ResendRequest(topic, properties, new byte[bytes], 0, 0, nowMs())));
     }
 

@@ -92,7 +92,7 @@ final class OpenShard implements MetadataShardView, AutoCloseable {
     }
 
     void run(Consumer<AdminService> request) {
-        boolean unused = ask(admin -> {
+        boolean _ = ask(admin -> {
             request.accept(admin);
             return true;
         });

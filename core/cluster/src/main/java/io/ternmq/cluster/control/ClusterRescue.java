@@ -147,7 +147,7 @@ public final class ClusterRescue {
                 return;
             }
         }
-        Path unused = ShardFiles.moveAside(shard, RescuedNodes.LOST_SUFFIX);
+        var _ = ShardFiles.moveAside(shard, RescuedNodes.LOST_SUFFIX);
         Files.createDirectory(shard);
     }
 

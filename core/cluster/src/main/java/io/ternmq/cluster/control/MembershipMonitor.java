@@ -78,7 +78,7 @@ public final class MembershipMonitor implements AutoCloseable {
             Reconfiguration.Leader leader = new Reconfiguration(settings.identity()).leader(current.group());
             try (var peers = new Peers(leader.group(), settings.identity())) {
                 NodeStatus status = peers.status(leader.peer().getId());
-                boolean unused = leaveIfRemoved(peers, leader.peer(), status, current.own());
+                var _ = leaveIfRemoved(peers, leader.peer(), status, current.own());
             }
         } catch (IOException e) {
             LOG.debug("No leader responds", e);

@@ -161,7 +161,7 @@ public final class ReplicaBalancer implements AutoCloseable {
         List<NodeAddress> targets = addresses(move.added(), move.shard());
         boolean isStaged = zones.keepsQuorum(members) && move.added().stream().allMatch(zones::hasZone);
         if (!isStaged && targets.size() == 1 && move.removed().isEmpty()) {
-            String unused = PeerRpc.TAKE.call(targets.get(0), settings.identity());
+            var _ = PeerRpc.TAKE.call(targets.get(0), settings.identity());
             return;
         }
         // No node gets a Raft id before all have the log, because a node with an id needs a leader to restart.

@@ -96,7 +96,7 @@ public final class LeadershipTransfer {
             for (RaftPeer other : Peers.others(division.getGroup(), division.getId())) {
                 if (peers.hasFreeSpace(other.getId(), freeBytes)) {
                     LOG.warn("The disk is full; transferring leadership to {}, which has free space", other.getId());
-                    boolean unused = begin(other.getId().toString());
+                    var _ = begin(other.getId().toString());
                     return;
                 }
             }
@@ -115,7 +115,7 @@ public final class LeadershipTransfer {
         Set<NodeAddress> down = new HashSet<>();
         for (FollowerView follower : ratis.followers(replica::lagMs)) {
             try {
-                String unused = PeerRpc.TRANSFER.call(follower.address(), identity, own.toString(), ANNOUNCE_MS_MAX);
+                var _ = PeerRpc.TRANSFER.call(follower.address(), identity, own.toString(), ANNOUNCE_MS_MAX);
             } catch (IOException e) {
                 LOG.debug("Failed to announce the leadership transfer to {}", follower.address(), e);
                 if (Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE) {

@@ -188,7 +188,7 @@ public final class LocalMembership {
                 RaftGroup.valueOf(member.group().getGroupId(), ProtoUtils.toRaftPeers(configuration.getPeersList()));
         if (!isJoining || group.getPeer(member.id()) != null) {
             configurationFile.store(group.getGroupId(), index, configuration);
-            boolean unused = update(group);
+            var _ = update(group);
         }
     }
 

@@ -156,7 +156,7 @@ public final class PeerMessagePages {
 
     /** Passes each message of a response to the consumer. */
     public static void read(ByteBuffer response, Consumer<MessageRecord> consumer) {
-        int unused = read(response, 0, (i, record) -> consumer.accept(record));
+        int _ = read(response, 0, (i, record) -> consumer.accept(record));
     }
 
     /** Returns the index after the last position that the response covers. */

@@ -127,7 +127,7 @@ public enum PeerRpc {
             }
             throw new IOException(node + " does not respond: " + e.getStatus().getCode(), e);
         } finally {
-            var unused = channel.shutdownNow();
+            var _ = channel.shutdownNow();
         }
     }
 

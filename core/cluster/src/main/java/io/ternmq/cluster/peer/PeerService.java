@@ -89,7 +89,7 @@ public final class PeerService {
     }
 
     private ByteBuffer transferLeadership(ByteBuffer request) {
-        long unused = request.getLong();
+        var _ = request.getLong();
         String to = StandardCharsets.UTF_8.decode(request).toString();
         return ByteBuffer.wrap(new byte[] {(byte) (startTransfer.test(to) ? 1 : 0)});
     }
@@ -122,7 +122,7 @@ public final class PeerService {
         ByteBuffer response = ByteBuffer.allocate(header + PeerRequest.BYTES_MAX);
         try (FileChannel file = FileChannel.open(directory.resolve(name), StandardOpenOption.READ)) {
             response.putLong(file.size()).putInt(nameBytes.length).put(nameBytes);
-            int unused = file.read(response, offset);
+            var _ = file.read(response, offset);
         }
         return response.flip();
     }

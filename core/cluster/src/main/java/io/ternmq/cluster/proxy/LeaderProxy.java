@@ -268,7 +268,7 @@ public final class LeaderProxy implements AutoCloseable {
         client.config().setAutoRead(false);
         client.config().setOption(ChannelOption.TCP_NODELAY, true);
         client.pipeline().addLast(initializer(portIndex));
-        var unused = loop.register(client);
+        var _ = loop.register(client);
     }
 
     private ChannelInitializer<Channel> initializer(int portIndex) {
@@ -282,7 +282,7 @@ public final class LeaderProxy implements AutoCloseable {
 
     private void accept(Channel client, int portIndex) {
         if (!admission.admit(client, portIndex)) {
-            var unused = client.close();
+            var _ = client.close();
             return;
         }
         clients.add(client);
@@ -339,16 +339,16 @@ public final class LeaderProxy implements AutoCloseable {
     private void retry(Channel client, int portIndex, long waitedMs) {
         boolean givesUp = waitedMs >= WAIT_MS_MAX || !expectsLeader.getAsBoolean();
         if (givesUp) {
-            var unused = client.close();
+            var _ = client.close();
         } else {
-            var unused = client.eventLoop()
+            var _ = client.eventLoop()
                     .schedule(() -> connect(client, portIndex, waitedMs + RETRY_MS), RETRY_MS, TimeUnit.MILLISECONDS);
         }
     }
 
     private void proxy(Channel client, Channel server, ServingNode node, int portIndex, long waitedMs) {
         if (!client.isActive()) {
-            var unused = server.close();
+            var _ = server.close();
             return;
         }
         var pair = new ProxyConnection(client, server, node.relayKey(), readers);
@@ -360,7 +360,7 @@ public final class LeaderProxy implements AutoCloseable {
             WriteProgress.expose(client);
             pair.begin(client.pipeline().get(WaitingClient.class));
         } else {
-            var unused = server.close();
+            var _ = server.close();
             retry(client, portIndex, waitedMs);
         }
     }
@@ -381,7 +381,7 @@ public final class LeaderProxy implements AutoCloseable {
         setMode(Mode.PROXY);
         var closed = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
         closed.addAll(clients);
-        var unused = closed.close(client -> client.pipeline().get(WaitingClient.class) != null);
+        var _ = closed.close(client -> client.pipeline().get(WaitingClient.class) != null);
         proxied.keySet().forEach(ProxyConnection::closeAfterResponse);
         var drained = new CountDownLatch(1);
         closed.newCloseFuture().addListener(done -> drained.countDown());

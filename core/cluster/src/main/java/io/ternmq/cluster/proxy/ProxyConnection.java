@@ -41,7 +41,7 @@ final class ProxyConnection {
         for (ByteBuf part = buffered.next(); part != null; part = buffered.next()) {
             isAwaitingResponse = true;
             writeHeader();
-            var unused = server.write(part);
+            var _ = server.write(part);
         }
         server.flush();
         client.pipeline().replace(buffered, null, new Pipe(server, true));
@@ -69,7 +69,7 @@ final class ProxyConnection {
     }
 
     void close() {
-        var unused = server.close();
+        var _ = server.close();
     }
 
     private void onForwarded(boolean isRequest) {
@@ -98,7 +98,7 @@ final class ProxyConnection {
             ChannelFuture write = other.writeAndFlush(bytes);
             if (!isFromClient && !write.isDone() && !isWatched) { // not before, to keep idle connections small
                 isWatched = true;
-                var unused = UnreadResponses.watch(client, readers);
+                var _ = UnreadResponses.watch(client, readers);
             }
             write.addListener((ChannelFutureListener) written -> {
                 memory.add(-heldBytes);
@@ -106,7 +106,7 @@ final class ProxyConnection {
                     context.channel().read();
                     onForwarded(isFromClient);
                 } else {
-                    var unused = context.close();
+                    var _ = context.close();
                 }
             });
         }
@@ -120,7 +120,7 @@ final class ProxyConnection {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            var unused = context.close();
+            var _ = context.close();
         }
     }
 }

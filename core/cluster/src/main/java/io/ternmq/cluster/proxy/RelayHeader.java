@@ -32,7 +32,7 @@ final class RelayHeader {
                 0,
                 List.of(new HAProxyTLV(ProxyProtocol.RELAY_KEY_TYPE, Unpooled.copyLong(relayKey))));
         server.pipeline().addLast(HAProxyMessageEncoder.INSTANCE);
-        var unused = server.write(header);
+        var _ = server.write(header);
         server.pipeline().remove(HAProxyMessageEncoder.INSTANCE);
     }
 }

@@ -76,6 +76,6 @@ final class WaitingClient extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        var unused = context.close();
+        var _ = context.close();
     }
 }

@@ -100,7 +100,7 @@ record JointElection(@Nullable NodeIdentity identity) {
             throw new IOException(
                     voter.getId() + " does not respond: " + e.getStatus().getCode(), e);
         } finally {
-            var unused = channel.shutdownNow();
+            var _ = channel.shutdownNow();
         }
     }
 }

@@ -145,7 +145,7 @@ public final class LogStateMachine extends BaseStateMachine {
             return CompletableFuture.failedFuture(e);
         }
         retention.add(entry.getIndex(), frame.length);
-        boolean unused = updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+        var _ = updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 

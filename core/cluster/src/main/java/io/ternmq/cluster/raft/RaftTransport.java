@@ -91,7 +91,7 @@ public final class RaftTransport {
         public LogAppender newLogAppender(RaftServer.Division member, LeaderState leader, FollowerInfo follower) {
             RollbackDetector rollbacks =
                     GuardedRpc.of(member.getRaftServer()).guard().rollbacks(member);
-            boolean unused = follower.updateCommitIndex(rollbacks.storedIndex(follower.getId()));
+            var _ = follower.updateCommitIndex(rollbacks.storedIndex(follower.getId()));
             return new FollowerAppender(member, leader, follower, confirmations, clock);
         }
     }

@@ -8,6 +8,7 @@ import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -128,7 +129,7 @@ public final class RatisNode {
         RaftServer.Division division = division();
         SnapshotInfo flushed = division.getStateMachine().getLatestSnapshot();
         if (index >= 0 && flushed != null && isRunning()) {
-            var unused = division.getRaftLog().purge(Math.min(index, flushed.getIndex()));
+            var _ = division.getRaftLog().purge(Math.min(index, flushed.getIndex()));
         }
     }
 
@@ -242,7 +243,7 @@ public final class RatisNode {
                         infos.get(i).getLastRpcElapsedTimeMs()));
             }
             followers.sort(Comparator.comparingLong(FollowerView::silentMs));
-            return followers;
+            return Collections.unmodifiableList(followers);
         } catch (IOException | IllegalStateException e) {
             return List.of();
         }
@@ -279,7 +280,7 @@ public final class RatisNode {
             // The server would pass the request to a thread of the member, and wait for that thread.
             RaftClientAsynchronousProtocol target =
                     current.getDivision(group) instanceof RaftClientAsynchronousProtocol member ? member : current;
-            var unused = target.submitClientRequestAsync(RaftClientRequest.newBuilder()
+            var _ = target.submitClientRequestAsync(RaftClientRequest.newBuilder()
                             .setClientId(clientId)
                             .setServerId(current.getId())
                             .setGroupId(group)
@@ -332,7 +333,7 @@ public final class RatisNode {
     /** Steps down without choosing a successor. Does not block. */
     public void stepDown() {
         try {
-            var unused = required().transferLeadershipAsync(transferRequest(division(), null));
+            var _ = required().transferLeadershipAsync(transferRequest(division(), null));
         } catch (IOException | IllegalStateException e) {
             LOG.debug("Step-down skipped: Raft is not running", e);
         }

@@ -90,7 +90,7 @@ public final class CatchUp {
         try {
             if (appliedIndexTracker.written().index() == stalledIndex) {
                 LOG.warn("This follower lags and receives no entries from the leader; copying the missing entries");
-                AppliedIndex unused = copy();
+                var _ = copy();
                 replica.reopen();
                 raftRestarter.restart();
             }

@@ -316,7 +316,7 @@ public final class LogFetcher {
                     ? LogDamage.of(log)
                     : "the source's log was replaced during the copy";
             // Without a checkpoint of its own, the next open would rebuild the indexes again.
-            boolean unused = problem == null && log.checkpointNow(log.lastTimeMs());
+            var _ = problem == null && log.checkpointNow(log.lastTimeMs());
             return problem;
         } catch (LogOpenException e) {
             return String.valueOf(e.getMessage());

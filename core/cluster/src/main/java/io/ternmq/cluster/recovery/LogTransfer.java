@@ -95,7 +95,7 @@ final class LogTransfer {
                         leastBytes >> 20,
                         roomBytes >> 20);
             }
-            ByteBuffer unused = request(PeerRequest.STATUS, roomBytes);
+            var _ = request(PeerRequest.STATUS, roomBytes);
             pause(DISK_FULL_PAUSE_MS);
             status = status();
             if (status.logBytes() < leastBytes) {
@@ -146,7 +146,7 @@ final class LogTransfer {
         boolean beginsSegment = response.getLong() == position;
         byte[] bytes = new byte[(int) Math.min(response.remaining(), end - position)];
         response.get(bytes);
-        boolean unused = files.appendEntries(logId, position, bytes, beginsSegment);
+        var _ = files.appendEntries(logId, position, bytes, beginsSegment);
         return bytes.length;
     }
 
@@ -309,7 +309,7 @@ final class LogTransfer {
 
     private void observeGrowth() {
         try {
-            NodeStatus unused = status();
+            var _ = status();
         } catch (UnusableSourceException ignored) {
             // No reason to discard a long copy. If the source is gone, the next request fails.
         }

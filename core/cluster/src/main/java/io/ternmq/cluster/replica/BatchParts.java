@@ -3,6 +3,7 @@ package io.ternmq.cluster.replica;
 import io.ternmq.cluster.replica.EventQueue.Applied;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +53,7 @@ public final class BatchParts {
                     .put(batch, Replica.FRAME_HEADER_BYTES + done, bytes)
                     .array());
         }
-        return parts;
+        return Collections.unmodifiableList(parts);
     }
 
     /**

@@ -38,7 +38,7 @@ final class PendingBatch {
     }
 
     void lose() {
-        boolean unused = decide(Outcome.LOST);
+        var _ = decide(Outcome.LOST);
     }
 
     private boolean decide(Outcome result) {

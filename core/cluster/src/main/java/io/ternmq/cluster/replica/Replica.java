@@ -615,7 +615,7 @@ public final class Replica implements EntryCommitter {
                     // flushed.
                     log.fsync();
                 }
-                int unused = log.workOnCheckpoint(clock.time());
+                var _ = log.workOnCheckpoint(clock.time());
             }
             appliedIndexTracker.persistOrRetry(clock.time(), log);
         } catch (RuntimeException e) {

@@ -33,7 +33,7 @@ public final class ShardReads {
     public TailCursor read(LogTail tail, TailCursor from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
         CommitLog current = log.get();
         TailCursor[] end = {TailCursor.at(NOT_OPEN)};
-        boolean unused = current != null
+        boolean _ = current != null
                 && current.readIfOpen(open -> end[0] = isLacking(open, from.position())
                         ? from
                         : tail.read(open, catalog.get(), from.atMost(open.committedPosition()), consumer, scratch));
@@ -64,7 +64,7 @@ public final class ShardReads {
             if (isLacking(open, positions[i] + 1)) {
                 return false;
             }
-            boolean unused = FormerPosition.read(
+            var _ = FormerPosition.read(
                     open.reader(), open.keys(), catalog.get(), positions[i], found.sink(i, record), scratch);
         }
         return true;

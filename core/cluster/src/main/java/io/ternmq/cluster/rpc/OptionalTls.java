@@ -76,13 +76,13 @@ public final class OptionalTls {
         /** gRPC would close the connection only after a last frame, which this handler never lets pass. */
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable failedHandshake) {
-            var unused = context.close();
+            var _ = context.close();
         }
 
         @Override
         public void handlerRemoved(ChannelHandlerContext context) {
             if (held != null) {
-                var unused = held.removeAndWriteAll();
+                var _ = held.removeAndWriteAll();
                 context.flush();
             }
         }

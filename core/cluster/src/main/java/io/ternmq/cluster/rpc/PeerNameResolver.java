@@ -76,7 +76,7 @@ public final class PeerNameResolver extends NameResolver {
     }
 
     private void resolve(Listener2 listener) {
-        var unused = names.resolve(node.host())
+        var _ = names.resolve(node.host())
                 .whenComplete((found, failure) -> context.execute(() -> {
                     // A later lookup may have overtaken this result.
                     List<InetAddress> newest = names.known(node.host());
@@ -95,7 +95,7 @@ public final class PeerNameResolver extends NameResolver {
             List<EquivalentAddressGroup> groups = addresses.stream()
                     .map(address -> new EquivalentAddressGroup(new InetSocketAddress(address, node.port())))
                     .toList();
-            Status unused = listener.onResult2(ResolutionResult.newBuilder()
+            var _ = listener.onResult2(ResolutionResult.newBuilder()
                     .setAddressesOrError(StatusOr.fromValue(groups))
                     .build());
         }

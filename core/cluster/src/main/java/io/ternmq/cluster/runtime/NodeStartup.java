@@ -452,7 +452,7 @@ public final class NodeStartup implements AutoCloseable {
         LOG.error("The log is corrupt or incomplete; restoring it from another replica: {}", problem);
         replica.closeLog();
         try (var peers = new Peers(known.group(), settings.identity())) {
-            AppliedIndex unused = logFetcher.run(LogSource.of(others, peers), required);
+            var _ = logFetcher.run(LogSource.of(others, peers), required);
         }
         open(known.group());
     }

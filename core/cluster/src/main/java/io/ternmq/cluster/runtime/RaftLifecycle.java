@@ -113,7 +113,7 @@ public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
 
     @Override
     public void leave() {
-        boolean unused = state.suspend();
+        var _ = state.suspend();
         ratis.leave();
     }
 

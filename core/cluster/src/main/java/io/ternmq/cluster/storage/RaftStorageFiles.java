@@ -193,7 +193,7 @@ public final class RaftStorageFiles {
             ShardFiles.delete(directory);
             return;
         }
-        Path unused = ShardFiles.moveAside(directory, ShardFiles.REPLACED_SUFFIX);
+        var _ = ShardFiles.moveAside(directory, ShardFiles.REPLACED_SUFFIX);
     }
 
     private static TermIndex lastEntry(List<LogSegmentPath> segments) throws IOException {
@@ -227,7 +227,7 @@ public final class RaftStorageFiles {
     }
 
     private static void read(LogSegmentPath segment, Consumer<LogEntryProto> reader) throws IOException {
-        int unused = LogSegment.readSegmentFile(
+        var _ = LogSegment.readSegmentFile(
                 segment.getPath().toFile(),
                 segment.getStartEnd(),
                 ENTRY_MAX,

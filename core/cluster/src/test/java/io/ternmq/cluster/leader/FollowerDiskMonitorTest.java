@@ -46,7 +46,7 @@ class FollowerDiskMonitorTest {
         var fullDisk = new ReplicaDisks.Follower(10, 0, "");
         Map<NodeAddress, ReplicaDisks.Follower> lastResponses = new HashMap<>();
         if (hasResponded) {
-            var unused = FollowerDiskMonitor.disksOf(
+            var _ = FollowerDiskMonitor.disksOf(
                     List.of(new FollowerView(slow, 0, 0, 0)),
                     lastResponses,
                     node -> Optional.of(new ReplicaDisks.Follower(900, 0, "")));

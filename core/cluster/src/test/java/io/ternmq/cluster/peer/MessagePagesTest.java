@@ -54,7 +54,7 @@ class MessagePagesTest {
     }
 
     private void make(String topic) {
-        boolean unused = shard.submit(StateCommands.putTopic(TopicConfig.of(topic, 2), new Outcome<Topic>() {
+        var _ = shard.submit(StateCommands.putTopic(TopicConfig.of(topic, 2), new Outcome<Topic>() {
             @Override
             public void onCommitted(Topic made) {}
 
@@ -133,7 +133,7 @@ class MessagePagesTest {
         send("a", 0, "1");
         send("b", 0, "2");
         List<String> bodies = new ArrayList<>();
-        long unused = read(0, List.of(), bodies);
+        var _ = read(0, List.of(), bodies);
         assertThat(bodies).containsExactlyInAnyOrder("1", "2");
     }
 
@@ -141,7 +141,7 @@ class MessagePagesTest {
     void findsMessagesByPositionAndLeavesOutWhatIsGone() throws IOException {
         send("a", 0, "1");
         send("a", 0, "2");
-        long unused = read(0, List.of("a"), new ArrayList<>());
+        var _ = read(0, List.of("a"), new ArrayList<>());
         long[] wanted = {positions.get(0), positions.get(0) + 1, positions.get(1)};
         ByteBuffer request = ByteBuffer.wrap(PeerMessagePages.request(wanted, 0));
         assertThat(PeerRequest.of(request)).isEqualTo(PeerRequest.MESSAGES_AT);

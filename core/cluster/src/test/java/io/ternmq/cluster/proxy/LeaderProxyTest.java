@@ -217,7 +217,7 @@ class LeaderProxyTest {
                 client -> client.pipeline().addLast(new ChannelInboundHandlerAdapter() {
                     @Override
                     public void channelRead(ChannelHandlerContext context, Object bytes) {
-                        var unused = context.writeAndFlush(bytes);
+                        var _ = context.writeAndFlush(bytes);
                     }
                 }));
     }

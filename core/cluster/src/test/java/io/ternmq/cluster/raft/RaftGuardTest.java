@@ -81,7 +81,7 @@ class RaftGuardTest {
         leader.send(2, 2);
         leader.awaitAccepted();
 
-        boolean unused = requestVote(CANDIDATE, 2, 1);
+        var _ = requestVote(CANDIDATE, 2, 1);
         disk.complete(null);
 
         assertThat(leader.awaitReplies(2)).allSatisfy(reply -> {
@@ -168,7 +168,7 @@ class RaftGuardTest {
         var two = RaftConfigurationProto.newBuilder()
                 .addAllPeers(ProtoUtils.toRaftPeerProtos(Peers.others(group.group(), RaftTestGroup.id(CANDIDATE))));
 
-        var unused = GuardedRpc.of(follower.division().getRaftServer())
+        var _ = GuardedRpc.of(follower.division().getRaftServer())
                 .guard()
                 .guardedServer()
                 .installSnapshot(InstallSnapshotRequestProto.newBuilder()

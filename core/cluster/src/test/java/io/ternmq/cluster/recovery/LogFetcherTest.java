@@ -463,7 +463,7 @@ class LogFetcherTest {
     }
 
     private static void restore(StoredReplica own, LogSource... sources) throws IOException {
-        AppliedIndex unused = fetcher(own).run(List.of(sources), required(own));
+        var _ = fetcher(own).run(List.of(sources), required(own));
     }
 
     private static RequiredLog required(StoredReplica own) throws IOException {

@@ -84,7 +84,7 @@ final class StoredReplica implements ShardHost {
 
     StoredReplica checkpoint() throws IOException {
         try (ShardLog log = open(LOG_ID)) {
-            boolean unused = log.log().checkpointNow(0);
+            var _ = log.log().checkpointNow(0);
         }
         return this;
     }

@@ -108,8 +108,7 @@ final class ClusterLife {
             return;
         }
         if (shard.catalog().topic(TOPIC) == null) {
-            boolean unused =
-                    shard.submit(StateCommands.putTopicIfAbsent(TopicConfig.of(TOPIC, QUEUES), new Nobody<>()));
+            var _ = shard.submit(StateCommands.putTopicIfAbsent(TopicConfig.of(TOPIC, QUEUES), new Nobody<>()));
         } else {
             for (int i = random.nextInt(sendsPerBatchMax); i >= 0; i--) {
                 String body = nextBody++ + "x".repeat(random.nextInt(bodyBytesMax));
@@ -126,7 +125,7 @@ final class ClusterLife {
     private void administer(Shard shard) {
         String name = "n" + random.nextInt(6);
         var offset = new CommittedOffset("group-" + name, TOPIC, random.nextInt(QUEUES), random.nextInt(100));
-        boolean unused = switch (random.nextInt(12)) {
+        var _ = switch (random.nextInt(12)) {
             case 0 -> shard.submit(StateCommands.putTopic(TopicConfig.of(name, 1 + random.nextInt(4)), new Nobody<>()));
             case 1 -> shard.submit(StateCommands.deleteTopic(name, new Nobody<>()));
             case 2, 3, 4 -> shard.submit(StateCommands.commitOffset(offset, new Nobody<>()));

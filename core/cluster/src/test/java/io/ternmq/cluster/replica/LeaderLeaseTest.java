@@ -39,7 +39,7 @@ class LeaderLeaseTest {
         Shard shard = Objects.requireNonNull(first.shard());
         assertThat(shard.submit(StateCommands.putTopicIfAbsent(TopicConfig.of("orders", 1), new Ignored<>())))
                 .isTrue();
-        int unused = SteppedShard.work(shard);
+        var _ = SteppedShard.work(shard);
         commitOffset(shard, 1);
         clock.advance(SILENT_MS);
         commitOffset(shard, 2);
@@ -64,7 +64,7 @@ class LeaderLeaseTest {
                             }
                         })))
                 .isTrue();
-        int unused = SteppedShard.work(shard);
+        var _ = SteppedShard.work(shard);
     }
 
     private static final class Ignored<T> implements Outcome<T> {

@@ -27,7 +27,7 @@ class NodeStateTest {
     private static final ClusterLayout LEARNED = new ClusterLayout(3, 3);
     private static final String ILLEGAL = "-";
 
-    private enum Event {
+    enum Event {
         OBSERVE,
         JOIN,
         VOTE,

@@ -289,6 +289,7 @@ public final class Principal {
     }
 
     /** Returns whether both were derived from the same version of an account. */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     public boolean hasSameVersion(Principal other) {
         return topicRights == other.topicRights;
     }

@@ -184,7 +184,7 @@ public final class Quotas {
     }
 
     void removeConnection(String identity) {
-        connectionsByIdentity.computeIfPresent(identity, (unused, before) -> recount(before.user, before, -1));
+        connectionsByIdentity.computeIfPresent(identity, (_, before) -> recount(before.user, before, -1));
     }
 
     /** Also moves the user's connections to the quota that applies now. Returns null once it has none. */
@@ -211,7 +211,7 @@ public final class Quotas {
         boolean hasDefault = table.contains(DEFAULT);
         connectionsByIdentity.forEach((identity, open) -> {
             if (!open.holder.equals(holderOf(open.user))) {
-                connectionsByIdentity.computeIfPresent(identity, (unused, before) -> recount(before.user, before, 0));
+                connectionsByIdentity.computeIfPresent(identity, (_, before) -> recount(before.user, before, 0));
             }
         });
         connections.forEach((name, count) -> {

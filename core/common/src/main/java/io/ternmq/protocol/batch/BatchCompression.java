@@ -51,7 +51,7 @@ public final class BatchCompression {
     /** Returns the bit of a codec, or 0 if the class that it needs cannot be loaded. */
     public static int bitIfPresent(int codec, Supplier<Class<?>> library) {
         try {
-            Class<?> unused = library.get();
+            var _ = library.get();
             return 1 << codec;
         } catch (LinkageError absent) {
             return 0;

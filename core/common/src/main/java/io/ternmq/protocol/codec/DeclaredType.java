@@ -15,22 +15,23 @@ record DeclaredType(Class<?> raw, List<DeclaredType> arguments) implements Type 
     static final DeclaredType ANY = new DeclaredType(Object.class, List.of());
 
     static DeclaredType of(Type type, Map<Type, DeclaredType> variables) {
-        if (type instanceof Class<?> plain) {
-            return new DeclaredType(
-                    plain, plain.isArray() ? List.of(of(plain.getComponentType(), variables)) : List.of());
-        } else if (type instanceof ParameterizedType generic) {
-            return new DeclaredType(
-                    (Class<?>) generic.getRawType(),
-                    Arrays.stream(generic.getActualTypeArguments())
-                            .map(argument -> of(argument, variables))
-                            .toList());
-        } else if (type instanceof GenericArrayType array) {
-            DeclaredType element = of(array.getGenericComponentType(), variables);
-            return new DeclaredType(element.raw.arrayType(), List.of(element));
-        } else if (type instanceof WildcardType wildcard) {
-            return of(wildcard.getUpperBounds()[0], variables);
-        }
-        return type instanceof DeclaredType resolved ? resolved : variables.getOrDefault(type, ANY);
+        return switch (type) {
+            case Class<?> plain ->
+                new DeclaredType(plain, plain.isArray() ? List.of(of(plain.getComponentType(), variables)) : List.of());
+            case ParameterizedType generic ->
+                new DeclaredType(
+                        (Class<?>) generic.getRawType(),
+                        Arrays.stream(generic.getActualTypeArguments())
+                                .map(argument -> of(argument, variables))
+                                .toList());
+            case GenericArrayType array -> {
+                DeclaredType element = of(array.getGenericComponentType(), variables);
+                yield new DeclaredType(element.raw.arrayType(), List.of(element));
+            }
+            case WildcardType wildcard -> of(wildcard.getUpperBounds()[0], variables);
+            case DeclaredType resolved -> resolved;
+            default -> variables.getOrDefault(type, ANY);
+        };
     }
 
     DeclaredType argument(int index) {

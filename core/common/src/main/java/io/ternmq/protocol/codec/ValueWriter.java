@@ -54,51 +54,49 @@ final class ValueWriter {
         Object value = simplify(original);
         if (value == null) {
             tag(RecordCodec.NULL);
-        } else if (value instanceof String text) {
-            tag(RecordCodec.STRING);
-            bytes(text.getBytes(StandardCharsets.UTF_8));
-        } else if (value instanceof Long
-                || value instanceof Integer
-                || value instanceof Short
-                || value instanceof Byte) {
-            tag(RecordCodec.INTEGER);
-            number(((Number) value).longValue());
-        } else if (value instanceof Double || value instanceof Float) {
-            tag(RecordCodec.DOUBLE);
-            number(Double.doubleToLongBits(((Number) value).doubleValue()));
-        } else if (value instanceof Boolean flag) {
-            tag(flag ? RecordCodec.TRUE : RecordCodec.FALSE);
-        } else if (value instanceof byte[] content) {
-            tag(RecordCodec.BYTES);
-            bytes(content);
-        } else if (value instanceof ByteBuffer content) {
-            tag(RecordCodec.BYTES);
-            bytes(content);
-        } else {
-            writeComposite(value, depth + 1);
+            return;
+        }
+        switch (value) {
+            case String text -> {
+                tag(RecordCodec.STRING);
+                bytes(text.getBytes(StandardCharsets.UTF_8));
+            }
+            case Long _, Integer _, Short _, Byte _ -> {
+                tag(RecordCodec.INTEGER);
+                number(((Number) value).longValue());
+            }
+            case Double _, Float _ -> {
+                tag(RecordCodec.DOUBLE);
+                number(Double.doubleToLongBits(((Number) value).doubleValue()));
+            }
+            case Boolean flag -> tag(flag ? RecordCodec.TRUE : RecordCodec.FALSE);
+            case byte[] content -> {
+                tag(RecordCodec.BYTES);
+                bytes(content);
+            }
+            case ByteBuffer content -> {
+                tag(RecordCodec.BYTES);
+                bytes(content);
+            }
+            default -> writeComposite(value, depth + 1);
         }
     }
 
     private static @Nullable Object simplify(@Nullable Object value) {
-        if (value instanceof Enum<?> constant) {
-            return WireNames.of(constant);
-        } else if (value instanceof Instant instant) {
-            return IsoInstants.format(instant);
-        } else if (value instanceof Duration) {
-            return value.toString();
-        } else if (value instanceof Optional<?> optional) {
-            return simplify(optional.orElse(null));
-        } else if (value instanceof OptionalLong optional) {
-            return optional.isPresent() ? optional.getAsLong() : null;
-        } else if (value instanceof OptionalInt optional) {
-            return optional.isPresent() ? optional.getAsInt() : null;
-        } else if (value instanceof OptionalDouble optional) {
-            return optional.isPresent() ? optional.getAsDouble() : null;
-        } else if (value instanceof HostAddress address) {
-            var encoded = new ExpandableArrayBuffer(address.encodedLength());
-            return Arrays.copyOf(encoded.byteArray(), address.encode(encoded, 0));
-        }
-        return value;
+        return switch (value) {
+            case Enum<?> constant -> WireNames.of(constant);
+            case Instant instant -> IsoInstants.format(instant);
+            case Duration duration -> duration.toString();
+            case Optional<?> optional -> simplify(optional.orElse(null));
+            case OptionalLong optional -> optional.isPresent() ? optional.getAsLong() : null;
+            case OptionalInt optional -> optional.isPresent() ? optional.getAsInt() : null;
+            case OptionalDouble optional -> optional.isPresent() ? optional.getAsDouble() : null;
+            case HostAddress address -> {
+                var encoded = new ExpandableArrayBuffer(address.encodedLength());
+                yield Arrays.copyOf(encoded.byteArray(), address.encode(encoded, 0));
+            }
+            case null, default -> value;
+        };
     }
 
     private void writeComposite(Object value, int depth) {

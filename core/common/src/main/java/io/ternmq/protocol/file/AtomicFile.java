@@ -79,7 +79,7 @@ public final class AtomicFile {
             try (FileChannel channel =
                     OwnerOnly.open(temporary, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE))) {
                 for (ByteBuffer bytes = ByteBuffer.wrap(content); bytes.hasRemaining(); ) {
-                    int unused = channel.write(bytes);
+                    var _ = channel.write(bytes);
                 }
                 channel.force(true);
             }

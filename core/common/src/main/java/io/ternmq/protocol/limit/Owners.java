@@ -63,7 +63,7 @@ public final class Owners {
                 long growth = add(byParty, owner.party(), amount);
                 total += growth;
                 forgotten += amount - growth;
-                long unused = add(byClient, owner.client(), amount);
+                var _ = add(byClient, owner.client(), amount);
             }
             return isAdmitted;
         }
@@ -117,7 +117,7 @@ public final class Owners {
         if (isCounting && amount > 0) {
             synchronized (this) {
                 total -= subtract(byParty, owner.party(), amount);
-                long unused = subtract(byClient, owner.client(), amount);
+                var _ = subtract(byClient, owner.client(), amount);
             }
         }
     }

@@ -96,6 +96,7 @@ public final class MessageRecord {
     }
 
     /** Copies the record to this place, unless it is there already. */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     public void placeAt(MutableDirectBuffer out, int at) {
         if (out.byteArray() != buffer.byteArray() || out.addressOffset() + at != buffer.addressOffset() + index) {
             out.putBytes(at, buffer, index, length);

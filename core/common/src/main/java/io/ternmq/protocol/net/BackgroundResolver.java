@@ -44,7 +44,7 @@ public final class BackgroundResolver extends AddressResolverGroup<InetSocketAdd
         }
 
         private <T> void complete(String host, Promise<T> promise, Function<List<InetAddress>, T> result) {
-            var unused = names.resolve(host)
+            var _ = names.resolve(host)
                     .whenComplete((addresses, failure) -> runOnEventLoop(() -> {
                         if (failure == null) {
                             promise.trySuccess(result.apply(addresses));

@@ -48,7 +48,7 @@ public record EventLoops(
      */
     public static void sleepLonger(EventLoopGroup group) {
         group.forEach(loop -> {
-            var unused = loop.scheduleWithFixedDelay(() -> {}, IDLE_SLEEP_MS, IDLE_SLEEP_MS, TimeUnit.MILLISECONDS);
+            var _ = loop.scheduleWithFixedDelay(() -> {}, IDLE_SLEEP_MS, IDLE_SLEEP_MS, TimeUnit.MILLISECONDS);
         });
     }
 
@@ -116,7 +116,7 @@ public record EventLoops(
     private static Future<Boolean> afterNextPoll(EventLoop loop) {
         Promise<Boolean> polled = loop.newPromise();
         loop.execute(() -> {
-            var unused = loop.schedule(() -> polled.trySuccess(true), 1, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(() -> polled.trySuccess(true), 1, TimeUnit.MILLISECONDS);
         });
         return polled;
     }

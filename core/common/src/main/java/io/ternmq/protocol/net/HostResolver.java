@@ -120,7 +120,7 @@ public final class HostResolver implements AutoCloseable {
 
     /** Looks the name up in the background. */
     public void refresh(String host) {
-        var unused = resolve(host);
+        var _ = resolve(host);
     }
 
     /** Returns the name's last addresses without a lookup; empty if it has never resolved. */
@@ -174,7 +174,7 @@ public final class HostResolver implements AutoCloseable {
             watchers.forEach(Runnable::run);
         } catch (UnknownHostException | RuntimeException e) {
             List<InetAddress> last = onFailed(host, name);
-            boolean unused = last.isEmpty() ? result.completeExceptionally(e) : result.complete(last);
+            var _ = last.isEmpty() ? result.completeExceptionally(e) : result.complete(last);
         }
     }
 

@@ -65,7 +65,7 @@ public final class WriteProgress {
     void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         boolean isSmall = message instanceof ByteBuf bytes && bytes.readableBytes() < TRACKED_BYTES_MIN;
         observe();
-        var unused = context.write(
+        var _ = context.write(
                 message, isSmall ? promise : context.newProgressivePromise().addListener(new LargeWrite(promise)));
         observe();
     }

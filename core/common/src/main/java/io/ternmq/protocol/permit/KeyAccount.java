@@ -144,7 +144,7 @@ final class KeyAccount {
         List<PermitDemand> demands = shares.stream().map(kind).toList();
         int[] portions = new int[demands.size()];
         int left = divide(total, demands, PermitDemand::needed, portions);
-        int unused = divide(left, demands, PermitDemand::wanted, portions);
+        int _ = divide(left, demands, PermitDemand::wanted, portions);
         int index = shares.indexOf(share);
         long heldByOthers = demands.stream().mapToLong(PermitDemand::held).sum()
                 - demands.get(index).held();

@@ -150,6 +150,6 @@ public final class PermitLedger {
     /** Takes a holder's permits back. It must deliver no more, and its leases must have ended or count elsewhere. */
     public void remove(String holder, long nowMs) {
         holders.remove(holder);
-        int unused = retain(holder, Set.of(), nowMs);
+        var _ = retain(holder, Set.of(), nowMs);
     }
 }

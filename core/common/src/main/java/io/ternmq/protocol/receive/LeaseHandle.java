@@ -18,7 +18,7 @@ public record LeaseHandle(QueueRef queue, long[] offsets, long popTimeMs) {
     /** Returns the offset of each set bit, where bit 0 stands for {@code baseOffset}. */
     public static long[] offsetsOf(BitSet bits, long baseOffset) {
         long[] offsets = new long[bits.cardinality()];
-        int unused = copyOffsets(bits, baseOffset, offsets, 0);
+        var _ = copyOffsets(bits, baseOffset, offsets, 0);
         return offsets;
     }
 

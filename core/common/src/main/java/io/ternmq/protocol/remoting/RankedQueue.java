@@ -1,6 +1,7 @@
 package io.ternmq.protocol.remoting;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -31,6 +32,6 @@ public record RankedQueue(String broker, int queueId) {
             }
             ranking.add(new RankedQueue(parts[1], Integer.parseInt(parts[0])));
         }
-        return ranking;
+        return Collections.unmodifiableList(ranking);
     }
 }

@@ -12,6 +12,7 @@ public record ProduceRequest(MessageSource messages, SendTarget target, StoreOpt
         return target.topic();
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     public ProduceRequest with(MessageSource newMessages) {
         return newMessages == messages ? this : new ProduceRequest(newMessages, target, options);
     }

@@ -7,6 +7,7 @@ import io.ternmq.protocol.window.WindowEntry.Status;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -435,6 +436,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
     }
 
     /** Removes a message. If it was the first of its ordering key, returns the next one of that key. */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     public @Nullable M remove(M message) {
         update(message, Status.HIDDEN);
         setStuck(message, false);
@@ -454,7 +456,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
             return null;
         }
         boolean wasFirst = message.isFirstOfKey();
-        boolean unused = chain.peekLast() == message ? chain.removeLastOccurrence(message) : chain.remove(message);
+        var _ = chain.peekLast() == message ? chain.removeLastOccurrence(message) : chain.remove(message);
         message.chain = null;
         M next = chain.peekFirst();
         if (next == null) {
@@ -485,7 +487,7 @@ public final class DeliveryWindow<M extends WindowEntry<M>> {
         for (Iterator<M> rest = first.chain.iterator(); rest.hasNext() && run.size() < countMax; ) {
             run.add(rest.next());
         }
-        return run;
+        return Collections.unmodifiableList(run);
     }
 
     public int audienceCount() {

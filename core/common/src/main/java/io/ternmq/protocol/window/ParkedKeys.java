@@ -132,7 +132,7 @@ public final class ParkedKeys {
         var former = new ParkedKeys();
         former.header = header;
         all().forEach(former::put);
-        boolean unused = dropBefore(NONE);
+        var _ = dropBefore(NONE);
         header = newHeader;
         newRanges.forEach(range -> put(range.within(former.firstOffset(), NONE)));
         return former;

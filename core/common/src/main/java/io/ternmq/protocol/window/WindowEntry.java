@@ -78,6 +78,7 @@ public abstract class WindowEntry<M extends WindowEntry<M>> {
     }
 
     /** Returns whether no earlier message of its ordering key is in the window. */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     public final boolean isFirstOfKey() {
         return chain == null || chain.peekFirst() == this;
     }

@@ -75,7 +75,7 @@ class SqlFilterFuzzTest {
     private static void compileAndMatch(String expression, byte[] properties) {
         try {
             RecordMatcher matcher = SqlFilter.compile(expression).matcher();
-            boolean unused = matcher.matchesProperties(new UnsafeBuffer(properties), 0, properties.length);
+            var _ = matcher.matchesProperties(new UnsafeBuffer(properties), 0, properties.length);
         } catch (BadFilterException expected) {
             // the typed refusal
         }

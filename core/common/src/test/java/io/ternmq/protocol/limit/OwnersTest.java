@@ -179,7 +179,7 @@ class OwnersTest {
         MemoryAccount memory = new MemoryBudget(10_000_000).open(() -> 0);
         for (int i = 0; i < 100_000; i++) {
             var address = HostAddress.of(new byte[] {10, (byte) (i >> 16), (byte) (i >> 8), (byte) i}, 4_000);
-            boolean unused = memory.tryCharge(MemoryUse.CONNECTIONS, Owner.of(address), 100);
+            var _ = memory.tryCharge(MemoryUse.CONNECTIONS, Owner.of(address), 100);
         }
 
         assertThat(memory.budget().usedBytes(MemoryUse.CONNECTIONS)).isBetween(4_300_000L, 4_600_000L);

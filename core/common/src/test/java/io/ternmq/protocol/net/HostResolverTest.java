@@ -69,7 +69,7 @@ class HostResolverTest {
         try (var impatient = new HostResolver(this::lookUp, 1)) {
             assertThat(impatient.address("mq")).isEqualTo(OLD);
             var moved = new CompletableFuture<List<InetAddress>>();
-            Runnable unused = impatient.watch("mq", () -> {
+            Runnable _ = impatient.watch("mq", () -> {
                 if (impatient.known("mq").contains(NEW)) {
                     moved.complete(impatient.known("mq"));
                 }
@@ -106,7 +106,7 @@ class HostResolverTest {
     @Test
     void beyondTheLimitTheOldestNameThatNobodyNeedsIsForgotten() throws IOException {
         names.pin("own", NEW);
-        Runnable unused = names.watch("watched", () -> {});
+        Runnable _ = names.watch("watched", () -> {});
         assertThat(names.address("watched")).isEqualTo(names.address("oldest"));
         for (int i = 3; i <= HostResolver.NAMES_MAX; i++) {
             names.watch("mq-" + i, () -> {}).run();

@@ -40,7 +40,7 @@ class UnreadResponsesTest {
 
     private void respond() {
         unread.hold(share, RESPONSE_BYTES);
-        var unused = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[RESPONSE_BYTES]))
+        var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[RESPONSE_BYTES]))
                 .addListener(written -> unread.release(share, RESPONSE_BYTES));
     }
 
@@ -88,7 +88,7 @@ class UnreadResponsesTest {
     @Test
     void aSlowStreamStaysAlsoWhileMemoryIsScarce() {
         port.newShare().hold(8 << 20);
-        var unused = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[RESPONSE_BYTES]));
+        var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[RESPONSE_BYTES]));
 
         assertThat(pass(100, 10)).isEqualTo(100);
         assertThat(pass(100, 0)).isEqualTo(30);
@@ -107,7 +107,7 @@ class UnreadResponsesTest {
     void aReaderOfSmallWritesStaysAlthoughItsBacklogGrows() {
         for (int second = 0; second < 100; second++) {
             for (int i = 0; i < 20; i++) {
-                var unused = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[100]));
+                var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[100]));
             }
             assertThat(pass(1, 100)).isOne();
         }

@@ -40,7 +40,7 @@ public final class CoordinatedTransactions {
     /** The coordinator starts with its first request. A shard with state from an earlier leader sends one. */
     private static void resume(LocalShard shard) {
         Node node = shard.node();
-        var unused = FutureOutcome.read(
+        var _ = FutureOutcome.read(
                         shard,
                         decision -> decision.state().table().count(TransactionalId.STORED) > 0
                                 || !decision.state()
@@ -72,7 +72,7 @@ public final class CoordinatedTransactions {
     }
 
     public <T> void call(Caller caller, TransactionRequest<T> request, Consumer<TransactionReply<T>> result) {
-        var unused = router.metadata()
+        var _ = router.metadata()
                 .call(
                         caller,
                         request,
@@ -81,6 +81,6 @@ public final class CoordinatedTransactions {
 
     public void readProducers(
             Caller caller, int shard, ReadProducers request, Callback<List<ReadProducers.ActiveProducer>> callback) {
-        var unused = router.shard(shard).call(caller, request, callback);
+        var _ = router.shard(shard).call(caller, request, callback);
     }
 }

@@ -74,7 +74,7 @@ public record OpenTransactionAdmin(LocalShard metadata, Principal principal) imp
 
     @Override
     public void abort(String transactionalId, long number) {
-        var unused = value(ShardAccess.awaitChange(call(new TransactionRequest.ForceAbort(transactionalId, number))));
+        var _ = value(ShardAccess.awaitChange(call(new TransactionRequest.ForceAbort(transactionalId, number))));
     }
 
     private <T> CompletableFuture<TransactionReply<T>> call(TransactionRequest<T> request) {

@@ -93,8 +93,7 @@ public final class TransactionCoordinator implements AutoCloseable {
         List<QueueOffset> local = offsets.get(0);
         return store.change(client::submit, id, step, (decision, state) -> {
                     if (local != null) {
-                        boolean unused =
-                                new BeginInShard(state.requireOpen().transaction(), group, local).decide(decision);
+                        var _ = new BeginInShard(state.requireOpen().transaction(), group, local).decide(decision);
                     }
                 })
                 .thenCompose(state -> ParticipantRequest.callOthers(

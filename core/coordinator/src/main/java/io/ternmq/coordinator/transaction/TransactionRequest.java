@@ -26,7 +26,7 @@ public sealed interface TransactionRequest<T> extends ServiceRequest<Transaction
     default void executeOn(TransactionCoordinator coordinator, Client client, Callback<TransactionReply<T>> callback) {
         LoopReplies loop = client.replies();
         try {
-            var unused = start(coordinator, client)
+            var _ = start(coordinator, client)
                     .whenComplete((value, failure) -> loop.run(() -> callback.onSuccess(
                             failure == null ? TransactionReply.of(value) : TransactionReply.failed(failure))));
         } catch (TransactionRejection rejection) {

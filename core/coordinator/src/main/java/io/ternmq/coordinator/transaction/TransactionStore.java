@@ -148,7 +148,7 @@ final class TransactionStore {
             put(decision, id, next);
         }
         if (open.shards().contains(0)) {
-            boolean unused = new ParticipantRequest.EndInShard(
+            var _ = new ParticipantRequest.EndInShard(
                             open.transaction(), decided.phase().isCommit(), position)
                     .decide(decision);
         }

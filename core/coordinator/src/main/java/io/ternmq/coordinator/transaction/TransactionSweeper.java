@@ -68,7 +68,7 @@ final class TransactionSweeper {
             if (isStopped) {
                 return;
             }
-            var unused = store.read(true).thenCompose(this::advance).whenComplete((done, failure) -> {
+            var _ = store.read(true).thenCompose(this::advance).whenComplete((done, failure) -> {
                 if (failure != null) {
                     LOG.debug("A check of transactions failed, retrying in {} ms", TIMEOUT_PERIOD_MS, failure);
                 }
@@ -83,7 +83,7 @@ final class TransactionSweeper {
     private void repeat(long delayMs, long periodMs, Supplier<CompletableFuture<Boolean>> work) {
         node.internalCaller().later(delayMs, () -> {
             if (!isStopped) {
-                var unused = work.get().whenComplete((done, failure) -> {
+                var _ = work.get().whenComplete((done, failure) -> {
                     if (failure != null) { // a shard that is unavailable reports that itself
                         LOG.debug("A check of transactions failed, retrying in {} ms", periodMs, failure);
                     }

@@ -209,7 +209,7 @@ public final class EntryView {
             return null;
         }
         if (!expander.hasBase()) {
-            boolean unused = expander.loadBase(buffer, (int) (rows.basePosition() - bufferPosition));
+            var _ = expander.loadBase(buffer, (int) (rows.basePosition() - bufferPosition));
         }
         int length = expander.hasBase() ? expander.expand() : -1;
         return length < 0 ? null : message.wrap(expander.expanded(), 0, length);

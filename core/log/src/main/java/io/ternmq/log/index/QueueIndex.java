@@ -290,7 +290,7 @@ public final class QueueIndex implements AutoCloseable {
             throw new IndexMismatchException("queue " + queueNo + ": offset " + offset + " moved (expected: less than "
                     + nextOffset(queueNo) + ")");
         }
-        int unused = moved.replaceable(
+        var _ = moved.replaceable(
                 rows.chunkToWrite(queueNo), queueNo, offset, BlockOrdinals.countInBlock(offset, run.count()));
         moved.enqueue(new MovedEntries.Move(queueNo, offset, run));
         newestPosition = run.position() + run.count() - 1;
@@ -311,7 +311,7 @@ public final class QueueIndex implements AutoCloseable {
         try {
             for (int done = 0; done < count; ) {
                 int inBlock = BlockOrdinals.countInBlock(offset + done, count - done);
-                int unused = moved.replaceable(rows.chunkToWrite(queueNo), queueNo, offset + done, inBlock);
+                var _ = moved.replaceable(rows.chunkToWrite(queueNo), queueNo, offset + done, inBlock);
                 done += inBlock;
             }
             return true;
@@ -495,7 +495,7 @@ public final class QueueIndex implements AutoCloseable {
     /** Like {@link #copy}, including aborted messages. */
     public int copyDecided(int queueNo, long fromOffset, int countMax, IndexEntries dst) {
         long endOffset = maxOffset(queueNo);
-        int unused = views.copy(queueNo, fromOffset, countMax, dst);
+        var _ = views.copy(queueNo, fromOffset, countMax, dst);
         dst.truncate(endOffset);
         return dst.count();
     }

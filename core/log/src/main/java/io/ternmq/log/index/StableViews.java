@@ -27,7 +27,7 @@ final class StableViews {
             long from = fromOffset < transactions.firstOpenOffset()
                     ? transactions.aborted().skip(fromOffset)
                     : fromOffset;
-            int unused = views.copy(queueNo, from, countMax, dst);
+            var _ = views.copy(queueNo, from, countMax, dst);
         } while (transactions != bounds.transactions(queueNo));
         transactions.hideIn(dst);
         return dst.count();
@@ -38,7 +38,7 @@ final class StableViews {
         var entry = new IndexEntries(1);
         long offset = aborted.ceiling(fromOffset);
         while (offset != Long.MAX_VALUE) {
-            int unused = views.copy(queueNo, offset, 1, entry);
+            var _ = views.copy(queueNo, offset, 1, entry);
             if (entry.firstOffset() <= offset) {
                 break;
             }

@@ -124,7 +124,7 @@ public final class DiskSpaceGuard {
 
     /** Like {@link #fits} for a client's messages, but records no rejection. */
     public boolean hasHeadroom(long bytes) {
-        boolean unused = refreshIfDue(clock.time());
+        var _ = refreshIfDue(clock.time());
         return admits(bytes, false);
     }
 

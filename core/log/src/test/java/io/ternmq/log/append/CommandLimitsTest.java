@@ -34,7 +34,7 @@ class CommandLimitsTest {
         for (int command = 0; command < 3; command++) {
             fixture.log.beginCommand();
             for (long i = 0; i < count; i++) {
-                long unused = fixture.log.appendMessage(
+                var _ = fixture.log.appendMessage(
                         fixture.records.buffer(), 0, fixture.records.length(), 1, 0, keys, keys.length);
             }
             fixture.log.endCommand();

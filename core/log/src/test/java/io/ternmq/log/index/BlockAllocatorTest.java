@@ -124,7 +124,7 @@ class BlockAllocatorTest {
 
         private void free() {
             if (!used.isEmpty()) {
-                allocator.free(used.remove(random.nextInt(used.size())));
+                allocator.free(used.remove(/* index */ random.nextInt(used.size())));
             }
         }
 

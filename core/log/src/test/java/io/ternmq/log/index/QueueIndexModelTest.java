@@ -190,7 +190,7 @@ class QueueIndexModelTest {
                 index.fsyncFiles();
                 index.checkpointCompleted(unfinished.number);
                 index.shrink();
-                boolean unused = index.deleteRemovedFiles();
+                var _ = index.deleteRemovedFiles();
                 older = newer;
                 newer = unfinished;
                 unfinished = null;

@@ -35,7 +35,7 @@ class SegmentPreallocatorTest {
             fixture.log.beginBatch(fixture.clock.time());
             fixture.log.beginCommand();
             for (int i = 0; i < messagesPerFsync; i++) {
-                long unused = fixture.append(0, i, 1_000);
+                var _ = fixture.append(0, i, 1_000);
             }
             fixture.log.endCommand();
             fixture.commit();

@@ -38,7 +38,7 @@ class MissingFileTest {
     @Test
     void filesThatEndBeforeTheCheckpointAreReportedAtEveryStart() {
         for (int i = 0; i < 10; i++) {
-            long unused = fixture.send(0, i);
+            var _ = fixture.send(0, i);
         }
         long end = fixture.log.end().position();
         assertThat(fixture.checkpoint()).isTrue();

@@ -100,7 +100,7 @@ class LogCacheTest {
                 },
                 task -> new Thread(task).start());
         while (!writer.isDone()) {
-            boolean unused = read(Math.max(0, end - capacity + 100), capacity / 2);
+            var _ = read(Math.max(0, end - capacity + 100), capacity / 2);
         }
         writer.join();
 

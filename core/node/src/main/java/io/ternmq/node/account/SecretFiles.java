@@ -19,7 +19,7 @@ public final class SecretFiles {
 
     /** @throws java.nio.file.FileAlreadyExistsException if the file {@link #exists} */
     public static void create(Path file, String text) throws IOException {
-        Path unused = OwnerOnly.createDirectories(file.toAbsolutePath().resolveSibling(""));
+        var _ = OwnerOnly.createDirectories(file.toAbsolutePath().resolveSibling(""));
         if (isEmpty(file)) {
             Files.deleteIfExists(file);
         }

@@ -143,7 +143,7 @@ final class AdminDispatcher implements AutoCloseable {
 
         /** Runs another node's request, which may block, and responds on the client's event loop. */
         <T> void serve(Client client, Callback<T> callback, Function<Server, T> request) {
-            var unused = forwarded
+            var _ = forwarded
                     .submit(() -> request.apply(this))
                     .whenComplete((result, failure) -> client.replies().run(() -> {
                         if (failure == null) {

@@ -38,7 +38,7 @@ record MetadataCoordinator(ShardRouter router, AdminDispatcher dispatcher) imple
                 .map(shard -> dispatcher.request(shard, new MetadataRequest.ApplyMetadata(snapshot)))
                 .toList();
         for (Supplier<Boolean> response : started) {
-            var unused = response.get();
+            var _ = response.get();
         }
     }
 
@@ -50,7 +50,7 @@ record MetadataCoordinator(ShardRouter router, AdminDispatcher dispatcher) imple
             List<Deletion> deletions = snapshot.deletions();
             if (!deletions.isEmpty()) {
                 long version = deletions.get(deletions.size() - 1).version();
-                var unused = dispatcher
+                var _ = dispatcher
                         .request(router.metadata(), new MetadataRequest.FinishDeletions(version))
                         .get();
             }

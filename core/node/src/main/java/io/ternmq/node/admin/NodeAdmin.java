@@ -70,7 +70,7 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
      */
     public void checkPeriodically(Runnable check) {
         node.internalCaller().callerLoop().later(PROBLEM_CHECK_MS, () -> {
-            var unused = monitoringThreads
+            var _ = monitoringThreads
                     .submit(() -> {
                         check.run();
                         return true;
@@ -88,7 +88,7 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
         node.internalCaller().callerLoop().later(AdminGuard.LOGIN_REPORT_MS, () -> {
             scheduleLoginReport();
             AdminGuard.failedLogins(node.authentication()).forEach(entry -> {
-                var unused = threads.submit(() -> dispatcher.audit(entry));
+                var _ = threads.submit(() -> dispatcher.audit(entry));
             });
         });
     }

@@ -168,7 +168,7 @@ public final class ShardPortAdmin {
                 caller(principal, from, ""),
                 null,
                 rejection == null ? "done" : "refused: " + rejection);
-        var unused = threads.submit(() -> dispatcher.audit(entry)).whenComplete((stored, failure) -> {
+        var _ = threads.submit(() -> dispatcher.audit(entry)).whenComplete((stored, failure) -> {
             if (failure != null) {
                 LOG.warn("Failed to write the audit entry {}: {}", entry, failure.toString());
             }

@@ -210,7 +210,7 @@ public final class ListenerDirectory {
                 .filter(shard -> shard.local() != null)
                 .map(ShardHandle::number)
                 .toList();
-        var unused = node.router()
+        var _ = node.router()
                 .metadata()
                 .call(
                         caller,

@@ -73,6 +73,6 @@ public final class NodeStorage {
      */
     public void queueBytes(
             Caller caller, int shard, @Nullable Set<String> topics, Callback<Map<String, List<Long>>> callback) {
-        var unused = node.router().shard(shard).call(caller, new MeasureQueues(topics), callback);
+        var _ = node.router().shard(shard).call(caller, new MeasureQueues(topics), callback);
     }
 }

@@ -58,7 +58,7 @@ final class GatewayEnd extends TunnelEnd {
         connecting = promise;
         Future<?> timeout = eventLoop()
                 .schedule(() -> fail(shard.brokerName() + " does not respond"), CONNECT_MS_MAX, TimeUnit.MILLISECONDS);
-        var unused = promise.addListener(done -> timeout.cancel(false));
+        var _ = promise.addListener(done -> timeout.cancel(false));
         call(open, isAccepted -> {
             if (isAccepted) {
                 isConnected = true;
@@ -165,7 +165,7 @@ final class GatewayEnd extends TunnelEnd {
      */
     private void closeLeaderEnd() {
         var request = new GatewayRequest.DisconnectGateway(open.id());
-        var unused = shard.call(caller, request, Callback.of(done -> {}, failure -> {
+        var _ = shard.call(caller, request, Callback.of(done -> {}, failure -> {
             if (failure.errorCode() == ErrorCode.BUSY) {
                 caller.later(BUSY_RETRY_MS, this::closeLeaderEnd);
             }

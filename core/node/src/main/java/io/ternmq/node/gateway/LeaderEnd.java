@@ -67,7 +67,7 @@ final class LeaderEnd extends TunnelEnd {
         whenRead = done;
         if (isLast || hasGap) {
             deliverUnread();
-            var unused = close();
+            var _ = close();
         } else if (wantsBytes || !isOpen()) {
             deliverUnread();
         }
@@ -164,7 +164,7 @@ final class LeaderEnd extends TunnelEnd {
             if (flushed != null && !isRemoving) {
                 last = new Tunnels.Chunk(peek(flushed, LAST_BYTES_MAX), 0, true);
             }
-            var unused = ctx.close(promise);
+            var _ = ctx.close(promise);
         }
     }
 

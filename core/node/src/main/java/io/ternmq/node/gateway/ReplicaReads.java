@@ -13,7 +13,6 @@ import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.protocol.request.Callback;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
@@ -112,7 +111,7 @@ public final class ReplicaReads {
                 zone,
                 handle.local() != null);
         // The result is ignored: if this offer is lost, the next one replaces it.
-        var unused = node.callAsync(handle, node.internalCaller(), new OfferReads(offer));
+        var _ = node.callAsync(handle, node.internalCaller(), new OfferReads(offer));
     }
 
     private @Nullable CommitLog followerLog(int shard) {
@@ -134,7 +133,7 @@ public final class ReplicaReads {
             boolean[] isRead = {false};
             try {
                 CommitLog log = sources.get(shard).log().get();
-                boolean unused = log != null
+                boolean _ = log != null
                         && log.readIfOpen(open -> isRead[0] = open.reader().readLocated(locations, sink, scratch));
             } finally {
                 onRead(shard, isRead[0], locations);
@@ -155,7 +154,7 @@ public final class ReplicaReads {
                     "Failed to read at position {} of {} for a consumer; the leader serves the reads for {} s",
                     locations[0],
                     node.router().shard(shard).brokerName(),
-                    TimeUnit.MILLISECONDS.toSeconds(OFFERS_AFTER_FAILURE * OFFER_MS));
+                    OFFERS_AFTER_FAILURE * OFFER_MS / 1_000);
             offer(shard);
         }
     }

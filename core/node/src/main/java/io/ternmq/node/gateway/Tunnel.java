@@ -187,7 +187,7 @@ public final class Tunnel implements Caller {
 
     private <R> void call(
             ShardRequest<R> request, int retriesLeft, Consumer<RejectedException> failed, Consumer<R> succeeded) {
-        var unused = node.router().metadata().call(this, request, Callback.of(succeeded, failure -> {
+        var _ = node.router().metadata().call(this, request, Callback.of(succeeded, failure -> {
             if (failure.errorCode() == ErrorCode.BUSY && retriesLeft > 0 && !isClosed) {
                 loop.later(RETRY_MS, () -> call(request, retriesLeft - 1, failed, succeeded));
             } else {

@@ -25,10 +25,10 @@ abstract class TunnelEnd extends AbstractChannel {
 
     private final InetSocketAddress peer;
     private final ChannelConfig config = new DefaultChannelConfig(this) {
-        /** Accepts and ignores socket options, which Netty would otherwise log for each connection. */
+        // Accepts and ignores socket options, which Netty would otherwise log for each connection.
         @Override
         public <T> boolean setOption(ChannelOption<T> option, T value) {
-            boolean unused = super.setOption(option, value);
+            var _ = super.setOption(option, value);
             return true;
         }
 

@@ -107,7 +107,7 @@ public final class Tunnels implements AutoCloseable {
         var end = new LeaderEnd(opener.address(), whenOpened);
         end.attr(ShardDialer.Origin.KEY).set(request.origin());
         open.put(request.id(), new Opened(request.protocol(), opener, end));
-        var unused = end.closeFuture().addListener(closed -> open.remove(request.id()));
+        var _ = end.closeFuture().addListener(closed -> open.remove(request.id()));
         scheduleSweep();
         adapter.accept(end);
     }

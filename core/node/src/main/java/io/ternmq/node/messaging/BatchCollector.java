@@ -92,7 +92,7 @@ final class BatchCollector implements RecordSink {
                     memory.allocate(end + length, (int) Math.min(Math.max(bytesExpected, 2L * end), bytesMax));
             if (buffer != null) {
                 larger.put(0, buffer, 0, end);
-                ByteBuffer unused = memory.finish(buffer, 0);
+                var _ = memory.finish(buffer, 0);
             }
             buffer = larger;
             view.wrap(larger);

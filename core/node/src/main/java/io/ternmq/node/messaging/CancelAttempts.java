@@ -23,7 +23,7 @@ record CancelAttempts(SendAttempt last) implements ShardRequest<Boolean> {
                         && node.router().partitionMap(last.topic()).hasShard(other.number()))
                 .map(other -> ask(node, other, new CancelAttempts(last)))
                 .toList();
-        var unused = CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
+        var _ = CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
                 .whenComplete((all, failure) -> client.replies().run(() -> {
                     if (failure == null) {
                         callback.onSuccess(results.stream().allMatch(CompletableFuture::join));

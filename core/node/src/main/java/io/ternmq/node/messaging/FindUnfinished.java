@@ -37,7 +37,7 @@ public record FindUnfinished(String group, String topic, List<Integer> epochs)
                     .thenApply(done -> calls.stream()
                             .map(CompletableFuture::join)
                             .reduce(Collections.nCopies(epochs.size(), Unfinished.NONE), Unfinished::plus));
-            var unused = sum.whenComplete((result, failure) -> calls.forEach(call -> call.cancel(false)));
+            var _ = sum.whenComplete((result, failure) -> calls.forEach(call -> call.cancel(false)));
             return sum;
         };
     }

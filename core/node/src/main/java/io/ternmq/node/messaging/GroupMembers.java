@@ -111,7 +111,7 @@ public final class GroupMembers {
             List<String> topics =
                     subscriptions.stream().map(TopicSubscription::topic).toList();
             // If the shard is too busy, the group holds its topics from its first commit on.
-            boolean unused = broker.shard()
+            var _ = broker.shard()
                     .submit(SubscribedTopics.command(
                             group, SubscribedTopics.permitted(member.principal(), group, topics), Outcome.ignored()));
         }
@@ -124,7 +124,7 @@ public final class GroupMembers {
                 byLease ? ConsumerKind.Fetch.LEASE : ConsumerKind.Fetch.PULL,
                 ConsumerKind.Sharing.CLUSTERING,
                 ConsumerKind.Start.LAST);
-        boolean unused = joinConsumers(member, group, kind, subscriptions, false, 0);
+        var _ = joinConsumers(member, group, kind, subscriptions, false, 0);
     }
 
     /** Adds a producer to the group that receives transaction checks, or records its heartbeat. */
@@ -155,6 +155,7 @@ public final class GroupMembers {
     }
 
     /** Returns the connection's client id in the group; null if it is not a member. */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     public @Nullable String clientId(Connection connection, String group) {
         return consumers(group).stream()
                 .filter(member -> member.connection() == connection)

@@ -49,8 +49,7 @@ record LeaseMessages(
         Leases leases = shard.broker().shard().leases();
         for (Delivery delivery : result.deliveries()) {
             // if the shard is too busy to release the lease, the lease simply expires
-            boolean unused =
-                    client.submit(leases.revertDelivery(delivery.lease().handle(), 0, Outcome.ignored()));
+            var _ = client.submit(leases.revertDelivery(delivery.lease().handle(), 0, Outcome.ignored()));
         }
     }
 

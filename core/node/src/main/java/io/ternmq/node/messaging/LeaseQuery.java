@@ -21,7 +21,7 @@ record LeaseQuery(
 
     /** Authorizes the client, then lists it as a polling member of the group, and returns the receive to execute. */
     Receive admit(LocalShard shard, Client client, long waitMs) {
-        var unused = BrokerServices.of(shard).consume.check(client, group, topic, Receive.ANY_QUEUE);
+        var _ = BrokerServices.of(shard).consume.check(client, group, topic, Receive.ANY_QUEUE);
         if (member != null) {
             member.seen(shard, group, topic, waitMs);
         }

@@ -248,7 +248,7 @@ public final class Messaging {
             // count the send here, because the node that stores it cannot apply this connection's rate limit
             caller.onSent(batch.count(), batch.sentBytes(), node.timeMs());
             var append = new AppendBatch(target.topic(), target.queueId(), batch.copyOfBytes(), target.link());
-            var unused = leader.call(caller, append, callback);
+            var _ = leader.call(caller, append, callback);
         } catch (RejectedException rejection) {
             callback.onRejected(rejection);
         }
@@ -464,7 +464,7 @@ public final class Messaging {
                     ErrorCode.ILLEGAL,
                     "lease: of shard " + lease.shard() + " (expected: 0.." + (router.count() - 1) + ")"));
         } else {
-            var unused = router.shard(lease.shard()).call(caller, new SettleLease(lease, settlement, member), callback);
+            var _ = router.shard(lease.shard()).call(caller, new SettleLease(lease, settlement, member), callback);
         }
     }
 
@@ -475,7 +475,7 @@ public final class Messaging {
             List<LeasedRange> offsets,
             Settlement settlement,
             Callback<ChangedLease> callback) {
-        var unused = router.shard(lease.shard()).call(caller, new SettleLeases(lease, offsets, settlement), callback);
+        var _ = router.shard(lease.shard()).call(caller, new SettleLeases(lease, offsets, settlement), callback);
     }
 
     /**
@@ -561,7 +561,7 @@ public final class Messaging {
         if (shard instanceof LocalShard local) {
             request.execute(local, local.client(caller), callback);
         } else {
-            var unused = ((ShardHandle) shard).call(caller, request, callback);
+            var _ = ((ShardHandle) shard).call(caller, request, callback);
         }
     }
 
@@ -602,7 +602,7 @@ public final class Messaging {
 
     /** Finds an offset of a partition in any shard. */
     public void findOffset(Caller caller, int shard, FindOffset query, Callback<FindOffset.Found> callback) {
-        var unused = router.shard(shard).call(caller, query, callback);
+        var _ = router.shard(shard).call(caller, query, callback);
     }
 
     /** Finds the first message stored at or after a time. */
@@ -629,18 +629,18 @@ public final class Messaging {
      * {@link Receive#ANY_QUEUE}.
      */
     public void check(Caller caller, LocalShard shard, String group, String topic, int queueId) {
-        Topic unused = consume(shard).check(shard.client(caller), group, topic, queueId);
+        var _ = consume(shard).check(shard.client(caller), group, topic, queueId);
     }
 
     /** Throws unless the partition exists and its topic is readable. */
     public void checkReadable(LocalShard shard, String topic, int queueId) {
-        Topic unused = BrokerServices.of(shard).rules.queue(topic, queueId);
+        var _ = BrokerServices.of(shard).rules.queue(topic, queueId);
     }
 
     /** Throws unless the caller may be a member of the group. */
     public void checkGroup(Caller caller, LocalShard shard, String group) {
         caller.principal().requireReceive(group);
-        GroupConfig unused = BrokerServices.of(shard).rules.group(caller::owner, group);
+        GroupConfig _ = BrokerServices.of(shard).rules.group(caller::owner, group);
     }
 
     /** Removes the caller from the group and from the group's canary lanes. */
@@ -650,7 +650,7 @@ public final class Messaging {
 
     /** Ends the listing of a consumer that has left. If that fails, the listing expires. */
     public void leave(Caller caller, int shard, String group, PollingMember member) {
-        var unused = router.shard(shard)
+        var _ = router.shard(shard)
                 .call(
                         caller,
                         new RemovePollingMember(group, member.clientId()),

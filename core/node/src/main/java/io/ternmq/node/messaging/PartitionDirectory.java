@@ -96,7 +96,7 @@ public final class PartitionDirectory {
 
     /** Throws the rejection that growing the topic to the total would get. */
     public void checkGrowth(TopicPartitions topic, int total) {
-        var unused = TopicTotals.grown(topic.map(), total, new long[router.count()]);
+        var _ = TopicTotals.grown(topic.map(), total, new long[router.count()]);
     }
 
     /**
@@ -135,7 +135,7 @@ public final class PartitionDirectory {
      * @param partitions the number of partitions in all shards together
      */
     public void createOnUse(Caller caller, String name, int partitions, Callback<Boolean> callback) {
-        var unused = router.metadata()
+        var _ = router.metadata()
                 .call(
                         caller,
                         new FindOrCreateTopic(name, Names.TEMPLATE_TOPIC, partitions, true),

@@ -155,7 +155,7 @@ record ReadPartitions(
 
         @Override
         public void discard() {
-            ByteBuffer unused = takeRecords();
+            var _ = takeRecords();
             markers = List.of();
         }
 

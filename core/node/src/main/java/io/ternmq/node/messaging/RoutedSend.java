@@ -127,7 +127,7 @@ final class RoutedSend implements Callback<Sent> {
         // Another shard's rejection lets the send move on, instead of waiting there for the topic's creation.
         boolean mayCreate =
                 send.profile().createsTopics() && (target.number() == 0 || send.broker() != null || job != null);
-        var unused = target.call(caller, new StoreMessages(send, mayCreate, routeSize), this);
+        var _ = target.call(caller, new StoreMessages(send, mayCreate, routeSize), this);
     }
 
     @Override

@@ -148,7 +148,7 @@ final class ShardDuplicates implements DuplicateLookup {
                             node.callAsync(router.shard(number), node.internalCaller(), request));
                 }
             }
-            var unused = CompletableFuture.allOf(responses.values().toArray(CompletableFuture<?>[]::new))
+            var _ = CompletableFuture.allOf(responses.values().toArray(CompletableFuture<?>[]::new))
                     .whenComplete((all, failure) -> key.loop.run(() -> {
                         if (failure == null) {
                             onResponses(responses);

@@ -31,7 +31,7 @@ record ShardedGroupStart(
 
     private void ifNewIn(int shard, Runnable next) {
         var request = new OffsetRequest.FetchGroupOffset(group, topic.name(), 0);
-        var unused = router.shard(shard).call(caller, request, callback.<Long>after(offset -> {
+        var _ = router.shard(shard).call(caller, request, callback.<Long>after(offset -> {
             if (offset == Messaging.NONE) {
                 next.run();
             } else {
@@ -56,6 +56,6 @@ record ShardedGroupStart(
     }
 
     private void startIn(int shard, Callback<Integer> next) {
-        var unused = router.shard(shard).call(caller, new StartShareGroup(group, topic.name()), next);
+        var _ = router.shard(shard).call(caller, new StartShareGroup(group, topic.name()), next);
     }
 }

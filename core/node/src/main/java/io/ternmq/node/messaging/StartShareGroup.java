@@ -15,7 +15,7 @@ record StartShareGroup(String group, String topic) implements ShardRequest<Integ
     @Override
     public void execute(LocalShard shard, Client client, Callback<Integer> callback) {
         BrokerServices services = BrokerServices.of(shard);
-        var unused = services.consume.check(client, group, topic, Receive.ANY_QUEUE);
+        var _ = services.consume.check(client, group, topic, Receive.ANY_QUEUE);
         Map<String, String> attributes =
                 services.rules.group(client::owner, group).attributes();
         int leaseMs = ShareGroupAttributes.leaseMs(attributes);

@@ -94,7 +94,7 @@ final class TopicCreations {
     private void create(Key key, Client sender, FindOrCreateTopic request) {
         Caller own = node.internalCaller();
         var creator = new DetachedCaller("", sender.principal(), sender.address(), own.memory(), own.callerLoop());
-        var unused = node.callAsync(node.router().metadata(), creator, request).whenComplete((created, failure) -> {
+        var _ = node.callAsync(node.router().metadata(), creator, request).whenComplete((created, failure) -> {
             if (failure == null) {
                 awaitReplication(key, POLLS_MAX);
             } else if (failure instanceof RejectedException rejection && !isTransient(rejection.errorCode())) {

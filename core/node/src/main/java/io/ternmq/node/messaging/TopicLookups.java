@@ -48,7 +48,7 @@ final class TopicLookups {
         Callback<TopicLayout> found = Callback.of(
                 layout -> end(lookup, () -> callback.onSuccess(layout.toRouting(router.count()))),
                 rejection -> end(lookup, () -> callback.onRejected(rejection)));
-        var unused = router.metadata().call(caller, new TopicLayout.FindTopicLayout(topic, mayCreate), found);
+        var _ = router.metadata().call(caller, new TopicLayout.FindTopicLayout(topic, mayCreate), found);
     }
 
     private void end(Lookup lookup, Runnable first) {

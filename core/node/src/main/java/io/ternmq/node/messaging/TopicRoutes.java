@@ -16,6 +16,7 @@ import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -154,7 +155,7 @@ public final class TopicRoutes {
                         config.permission()));
             }
         }
-        return routes;
+        return Collections.unmodifiableList(routes);
     }
 
     /** Returns the configuration that a topic has, or will soon have, in a shard. */

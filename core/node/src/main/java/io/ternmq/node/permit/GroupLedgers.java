@@ -48,7 +48,7 @@ final class GroupLedgers {
         for (ShardHandle shard : shards) {
             failure = failure.thenCombine(announceTo(shard, request), (first, next) -> first.isEmpty() ? next : first);
         }
-        var unused = failure.thenAccept(reason -> {
+        var _ = failure.thenAccept(reason -> {
             synchronized (ledger) {
                 ledger.onAnnounced(reason, leader.clock().time());
             }

@@ -32,7 +32,7 @@ public record PermitTransport(Node node, Shard shard, int number, BooleanSupplie
     /** Lets the keys' buckets fill from now on. Call when the metadata shard gets its leader, or its first peer. */
     public static void beginLending(LocalShard metadata) {
         if (metadata.node().router().count() > 1) {
-            GroupLedgers unused = GroupLedgers.OF_LEADER.of(metadata);
+            var _ = GroupLedgers.OF_LEADER.of(metadata);
         }
     }
 
@@ -48,14 +48,14 @@ public record PermitTransport(Node node, Shard shard, int number, BooleanSupplie
             return;
         }
         var request = new ExchangePermits(group, number, node.router().count(), censusId, report);
-        var unused = call(node, node.router().metadata(), request)
+        var _ = call(node, node.router().metadata(), request)
                 .exceptionally(failure -> PermitGrant.rejected("shard 0, which lends them, does not respond"))
                 .thenAccept(response)
                 .thenRun(this::wake);
     }
 
     private void wake() {
-        boolean unused = shard.submit(new InternalCommand(decision -> {})); // a shard with a full mailbox is awake
+        boolean _ = shard.submit(new InternalCommand(decision -> {})); // a shard with a full mailbox is awake
     }
 
     static <R> CompletableFuture<R> call(Node node, ShardHandle to, ShardRequest<R> request) {

@@ -126,7 +126,7 @@ public final class QuotaExchange {
             caller.later(IDLE_PERIOD_MS, this::report);
             return;
         }
-        var unused = node.router()
+        var _ = node.router()
                 .metadata()
                 .call(
                         caller,
@@ -168,7 +168,7 @@ public final class QuotaExchange {
                     ledger.stored().endMeasurement(sums(topics, shards));
                 }
             };
-            var unused = shard.call(
+            var _ = shard.call(
                     caller,
                     request,
                     Callback.<Map<String, TopicExtent>>of(

@@ -128,7 +128,7 @@ final class StoredBytes {
         Entry entry = byUser.getOrDefault(user, Map.of()).get(topicName);
         if (topicId != null && entry == null) {
             if (!shard.memory().hasCapacity(MemoryUse.METADATA, ENTRY_BYTES)) {
-                String unused = shard.memory().reportRejection(MemoryUse.METADATA, user);
+                var _ = shard.memory().reportRejection(MemoryUse.METADATA, user);
                 return null;
             }
             shard.memory().charge(MemoryUse.METADATA, ENTRY_BYTES);
@@ -251,7 +251,7 @@ final class StoredBytes {
                         change.getValue() == null && !shard.catalog().table().contains(change.getKey()));
         if (!changes.isEmpty()) {
             // A write that fails is like one that a crash has lost.
-            boolean unused = shard.submit(StateCommand.write(Outcome.ignored(), decision -> save(decision, changes)));
+            boolean _ = shard.submit(StateCommand.write(Outcome.ignored(), decision -> save(decision, changes)));
         }
     }
 

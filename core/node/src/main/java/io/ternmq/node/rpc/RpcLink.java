@@ -308,7 +308,7 @@ final class RpcLink implements FrameStream.Listener {
         @Override
         public void cancel() {
             isCancelled = true;
-            var unused = remove(id);
+            var _ = remove(id);
             send(new RpcFrame.Cancel(id));
         }
     }

@@ -380,7 +380,7 @@ class NodeAdminTest {
         owner().shard("broker-1")
                 .messages()
                 .resend(AuditAdmin.TOPIC, seed, new MessageAdmin.Edit("orders", null, null));
-        boolean unused = led.get(1).adminExecutor().callAs(Principal.OWNER, service -> {
+        boolean _ = led.get(1).adminExecutor().callAs(Principal.OWNER, service -> {
             new MetadataReplicator(brokers.get(0)::catalog, System::currentTimeMillis).work(service);
             return true;
         });
@@ -449,7 +449,7 @@ class NodeAdminTest {
                     task -> new Thread(task).start());
             gate.arriveAndAwaitAdvance();
             owner().topics().remove("orders");
-            boolean unused = updated.join();
+            var _ = updated.join();
 
             assertRejected(() -> owner().topics().get("orders"), "unknown-topic");
         }

@@ -56,8 +56,7 @@ final class FetchTest {
     private static CompletableFuture<Fetched> fetch(
             MessagingFixture node, List<Fetch.Position> positions, int bytesMax, long waitMs) {
         return node.run((messaging, caller, callback) -> {
-            var unused =
-                    messaging.fetch(caller, new Fetch(Profile.GRPC, "billing", positions, bytesMax, waitMs), callback);
+            var _ = messaging.fetch(caller, new Fetch(Profile.GRPC, "billing", positions, bytesMax, waitMs), callback);
         });
     }
 

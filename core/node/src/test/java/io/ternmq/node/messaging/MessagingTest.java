@@ -60,7 +60,7 @@ final class MessagingTest {
 
     private static CompletableFuture<Received> start(MessagingFixture node, Receive receive) {
         return node.run((messaging, caller, callback) -> {
-            var unused = messaging.receive(caller, receive, callback);
+            var _ = messaging.receive(caller, receive, callback);
         });
     }
 

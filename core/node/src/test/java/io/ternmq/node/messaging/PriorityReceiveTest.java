@@ -63,7 +63,7 @@ final class PriorityReceiveTest {
                 .count(count)
                 .waitMs(waitMs);
         return node.<Received>run((messaging, caller, callback) -> {
-                    var unused = messaging.receive(caller, receive, callback);
+                    var _ = messaging.receive(caller, receive, callback);
                 })
                 .thenApply(received -> received.deliveries().stream()
                         .map(delivery ->

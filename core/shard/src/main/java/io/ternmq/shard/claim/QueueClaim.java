@@ -42,6 +42,7 @@ public final class QueueClaim {
     // ---------------------------------------------------------------- any thread
 
     /** Returns whether the member was the last owner. */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     public boolean wasOwnedBy(Connection member) {
         return owner().puller == member;
     }
@@ -72,9 +73,10 @@ public final class QueueClaim {
 
     /** Extends the owner's lock to cover a long poll. */
     public void onLongPoll(Connection member, long deadlineMs) {
-        boolean unused = hold(member, deadlineMs + lockMs);
+        var _ = hold(member, deadlineMs + lockMs);
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     private boolean hold(Connection member, long untilMs) {
         while (true) {
             Owner current = owner();
@@ -89,6 +91,7 @@ public final class QueueClaim {
     }
 
     /** Frees the queue if the given member owns it. Called when that member leaves the group. */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     public void release(Connection member) {
         Owner current = owner();
         while (current.puller == member && !owner.compareAndSet(current, FREE)) {

@@ -57,7 +57,7 @@ public abstract class AppendCommand extends Command {
     protected final void replace(AppendRule newRule, EncodedMessage... newMessages) {
         rule = newRule;
         messages = newMessages;
-        int unused = measure();
+        var _ = measure();
     }
 
     /**

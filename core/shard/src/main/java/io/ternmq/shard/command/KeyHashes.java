@@ -80,7 +80,7 @@ public final class KeyHashes {
             if (scanner.nameIs(PropertyNames.UNIQUE_KEY) || scanner.isBinaryKey()) {
                 addKey(buffer, scanner.valueIndex(), scanner.valueLength());
             } else if (scanner.nameIs(PropertyNames.KEYS)) {
-                boolean unused = addKeys(buffer, scanner.valueIndex(), scanner.valueLength());
+                var _ = addKeys(buffer, scanner.valueIndex(), scanner.valueLength());
             }
         }
         return toArray();

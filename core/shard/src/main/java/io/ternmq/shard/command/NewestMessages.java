@@ -91,7 +91,7 @@ public final class NewestMessages {
 
     /** Until its old segment is freed, a moved message is found twice. The first call, for the copy, counts. */
     private void add(long position, Predicate<MessageRecord> matches, NavigableMap<Long, Long> byOrigin) {
-        boolean unused = reader.readAt(
+        boolean _ = reader.readAt(
                 position,
                 (buffer, index, length, offset) -> {
                     record.wrap(buffer, index, length);

@@ -429,7 +429,7 @@ public final class StateCommands {
         groups.forEach(group -> putGroup(decision, group));
         for (TopicConfig topic : topics) {
             Integer total = totals.get(topic.name());
-            Topic unused = total == null ? putTopic(decision, topic) : TopicTotals.put(decision, topic, total);
+            var _ = total == null ? putTopic(decision, topic) : TopicTotals.put(decision, topic, total);
         }
         groups.forEach(group -> decision.ensureTopic(TopicTemplate.retryTopic(group)));
     }

@@ -29,7 +29,7 @@ public final class UnconsumedMessages {
     /** Counts the backlog of a group that is being deleted with its offsets. */
     static void discardGroup(Decision decision, String group) {
         for (String name : decision.progress().topics(group)) {
-            long unused = discardTopic(decision, group, name);
+            var _ = discardTopic(decision, group, name);
         }
     }
 

@@ -430,7 +430,7 @@ public final class Compaction implements Relocator {
 
     private int exactSize() {
         var size = new MutableInteger();
-        ReadStatus unused = log.reader()
+        ReadStatus _ = log.reader()
                 .readEntry(entry, 0, (buffer, index, length, offset) -> size.addAndGet(length) > 0, scratch);
         return size.get();
     }

@@ -82,7 +82,7 @@ final class SkippableChunks {
     /** A known span is kept, because in that case the scan has skipped part of the chunk. */
     private void endChunk() {
         if (chunk >= firstWholeChunk && !overlaps(lowest, highest)) {
-            spans.computeIfAbsent(queueNo, unused -> new Long2ObjectHashMap<>())
+            spans.computeIfAbsent(queueNo, _ -> new Long2ObjectHashMap<>())
                     .putIfAbsent(chunk, new Span(lowest, highest));
         }
     }

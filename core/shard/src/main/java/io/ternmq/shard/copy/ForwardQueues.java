@@ -81,7 +81,7 @@ public final class ForwardQueues {
     public static int ensureQueue(Decision decision, int shard) {
         var config = new TopicConfig(Names.FORWARD_TOPIC, shard + 1, shard + 1, Permission.NONE, false, Map.of());
         if (!decision.ensureTopic(config).hasQueue(shard)) {
-            Topic unused = TopicChanges.put(decision, config);
+            var _ = TopicChanges.put(decision, config);
         }
         return decision.ensureTopic(config).queueNo(shard);
     }

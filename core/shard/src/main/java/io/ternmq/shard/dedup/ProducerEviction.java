@@ -71,7 +71,7 @@ final class ProducerEviction {
             }
         }
         if (kept.isEmpty()) {
-            boolean unused = tryAppend(List.of(new ProducersExpired(cutMs)), executor);
+            var _ = tryAppend(List.of(new ProducersExpired(cutMs)), executor);
             cutMs = NONE;
         }
         return Math.max(1, kept.size());

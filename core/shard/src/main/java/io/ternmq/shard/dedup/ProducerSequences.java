@@ -119,7 +119,7 @@ public final class ProducerSequences {
         boolean hasCapacity = decision.memory()
                 .hasCapacity(MemoryUse.TRANSACTIONS, spareBytes(decision.state().producers()));
         if (decision.hasSpace(Decision.RECORDS_BYTES)) {
-            boolean unused = expire(decision, atMs - (hasCapacity ? IDLE_MS_MAX : IDLE_MS_MIN));
+            var _ = expire(decision, atMs - (hasCapacity ? IDLE_MS_MAX : IDLE_MS_MIN));
         }
     }
 

@@ -82,7 +82,7 @@ public final class Waiters {
         heapBytes += command.heapBytes();
         Waiting first = addEntry(command, command.queueNo(0), null);
         for (int i = 1; i < command.queueCount(); i++) {
-            Waiting unused = addEntry(command, command.queueNo(i), first);
+            var _ = addEntry(command, command.queueNo(i), first);
         }
     }
 

@@ -100,7 +100,7 @@ final class AudienceRules {
             if (messageLease == null) {
                 return true;
             }
-            Audience unused = read(messageLease, routingReader);
+            var _ = read(messageLease, routingReader);
         }
         return false;
     }
@@ -109,7 +109,7 @@ final class AudienceRules {
     Audience read(MessageLease messageLease, RoutingReader routingReader) {
         Audience audience = messageLease.audience();
         if (!audience.isRead() && topic.usesLanes()) {
-            int unused = routingReader.readAll(messageLease.queue(), messageLease.offset(), 1);
+            var _ = routingReader.readAll(messageLease.queue(), messageLease.offset(), 1);
             Audience read = routingReader.isKnown(0)
                     ? audience(routingReader.lane(0), routingReader.originalTopic(0))
                     : Audience.BASE;

@@ -211,7 +211,7 @@ final class FairGroups {
 
         @Override
         public void wakeAt(long timeMs) {
-            long unused = deadlines.schedule(keys::advanceTo, timeMs);
+            long _ = deadlines.schedule(keys::advanceTo, timeMs);
         }
 
         @Override

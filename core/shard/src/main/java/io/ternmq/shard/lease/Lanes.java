@@ -113,7 +113,7 @@ final class Lanes {
     /** Reopens the persisted lanes after a restart, for one inactivity timeout. */
     void restore(StateTable table, long nowMs) {
         LaneStore.forEach(table, key -> {
-            LaneMembership unused = join(key.group(), key.topic(), new LaneMember(key.lane(), ""), nowMs);
+            var _ = join(key.group(), key.topic(), new LaneMember(key.lane(), ""), nowMs);
         });
     }
 

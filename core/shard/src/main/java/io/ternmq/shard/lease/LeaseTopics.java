@@ -206,7 +206,7 @@ final class LeaseTopics {
         Topic topic = state.topics().get(persisted.topic());
         if (topic != null && topic.hasQueue(persisted.queueId())) {
             int queueNo = topic.queueNo(persisted.queueId());
-            boolean unused = claims.getOrAdd(persisted.group(), persisted.topic(), persisted.queueId())
+            var _ = claims.getOrAdd(persisted.group(), persisted.topic(), persisted.queueId())
                     .lease(nowMs);
             long committed = progress.get(persisted.group(), persisted.topic(), persisted.queueId());
             TopicLeases topicLeases = getOrAdd(persisted.group(), persisted.topic());

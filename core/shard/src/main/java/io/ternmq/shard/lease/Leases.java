@@ -242,7 +242,7 @@ public final class Leases {
     Command orderByKey(String group, String topic, List<LeaseHandle> handles) {
         return StateCommand.write(Outcome.ignored(), d -> {
             for (LeaseHandle handle : handles) {
-                LeaseStatus unused = settle(handle, d, QueueLeases::revertAndRefund);
+                LeaseStatus _ = settle(handle, d, QueueLeases::revertAndRefund);
             }
             TopicLeases found = topics.get(group, topic);
             if (found != null) {

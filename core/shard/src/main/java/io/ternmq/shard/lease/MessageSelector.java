@@ -14,6 +14,7 @@ import io.ternmq.shard.lease.ReceiveAttemptCache.Attempt;
 import io.ternmq.shard.record.HandOutMarked;
 import io.ternmq.shard.record.QueueLeaseState;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -314,7 +315,7 @@ final class MessageSelector {
                 }
             }
         }
-        return queues;
+        return Collections.unmodifiableList(queues);
     }
 
     private void deliver(DeliveryBatch batch, AcquireLeases command, Decision decision) {

@@ -126,7 +126,7 @@ final class OrderBarrier {
     private void schedulePoll(long nowMs) {
         if (!isPollScheduled) {
             isPollScheduled = true;
-            long unused = leases.deadlines().schedule(this::poll, nowMs + (query == null ? POLL_MS : 1));
+            long _ = leases.deadlines().schedule(this::poll, nowMs + (query == null ? POLL_MS : 1));
         }
     }
 

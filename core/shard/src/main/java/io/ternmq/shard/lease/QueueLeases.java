@@ -768,7 +768,7 @@ final class QueueLeases implements LeasedQueue {
         topic.inFlight().closed(topic, all.size());
         open.clear();
         all.forEach(window::remove);
-        boolean unused = parked.dropBefore(ParkedKeys.NONE);
+        var _ = parked.dropBefore(ParkedKeys.NONE);
         countKeys();
         audiences.clear();
     }

@@ -30,7 +30,7 @@ final class QueueParking {
         }
         if (!isWakeScheduled) {
             isWakeScheduled = true;
-            long unused = queue.topic().deadlines().schedule(this::wake, parked.stallDeadlineMs());
+            long _ = queue.topic().deadlines().schedule(this::wake, parked.stallDeadlineMs());
         }
         return queue.openCount() < before;
     }

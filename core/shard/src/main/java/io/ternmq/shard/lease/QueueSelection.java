@@ -181,7 +181,7 @@ final class QueueSelection {
                     && first.isChained()
                     && window.chainOf(first).size() < RoutingReader.COUNT_MAX
                     && batch.isEmpty()) {
-                boolean unused = admit(search); // fills a redelivery with newer messages of its key
+                var _ = admit(search); // fills a redelivery with newer messages of its key
             }
             if (chooseChain(window.run(first, batch.roomForKey()), batch, search) == 0) {
                 admissions++;
@@ -206,7 +206,7 @@ final class QueueSelection {
     void chooseAgain(List<MessageLease> released, DeliveryBatch batch, Search search) {
 
         if (window.isOrdered() && released.get(0).isFirstOfKey()) {
-            int unused = chooseChain(
+            int _ = chooseChain(
                     window.chainOf(released.get(0)).stream()
                             .takeWhile(Set.copyOf(released)::contains)
                             .toList(),
@@ -302,7 +302,7 @@ final class QueueSelection {
         }
         if (!isReadScheduled) {
             isReadScheduled = true;
-            long unused = queue.topic()
+            long _ = queue.topic()
                     .deadlines()
                     .schedule(nowMs -> continueReading(search, nowMs), search.nowMs() + Deadlines.TICK_MS / 2);
         }
@@ -314,14 +314,14 @@ final class QueueSelection {
         isReadScheduled = false;
         TopicLeases topic = queue.topic();
         if (topic.queue(queue.queueId()) == queue && window.isFair() && !(window.isOrdered() && topic.hasFences())) {
-            boolean unused = admitAhead(new Search(last.topic(), "", tagHash -> true, "", last.sources(), null, nowMs));
+            boolean _ = admitAhead(new Search(last.topic(), "", tagHash -> true, "", last.sources(), null, nowMs));
         }
     }
 
     /** Selects the messages of the ordering key whose turn it is, unless they must wait for another queue. */
     void chooseKey(MessageLease first, DeliveryBatch batch, Search search) {
         if (!search.hold(first) && !waitsForKey(first, queue.topic().sharingKeys(), search)) {
-            int unused = chooseChain(window.run(first, batch.roomForKey()), batch, search);
+            var _ = chooseChain(window.run(first, batch.roomForKey()), batch, search);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ternmq.shard.lease;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +30,7 @@ final class ReceiveAttemptCache {
 
     /** @param leases the delivered messages, all with the given pop time */
     void put(Attempt attempt, List<MessageLease> leases, long popTimeMs, long nowMs) {
-        Delivered unused = remove(attempt);
+        var _ = remove(attempt);
         byAttempt.put(attempt, new Delivered(List.copyOf(leases), popTimeMs, nowMs));
         leaseCount += leases.size();
         evict(nowMs);
@@ -51,7 +52,7 @@ final class ReceiveAttemptCache {
                 released.add(messageLease);
             }
         }
-        return released;
+        return Collections.unmodifiableList(released);
     }
 
     /** Evicts expired and excess entries. */

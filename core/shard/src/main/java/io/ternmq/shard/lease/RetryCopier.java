@@ -137,7 +137,7 @@ final class RetryCopier {
             attempts[0] = at == offset ? EarlierAttempts.of(new MessageRecord().wrap(buffer, index, length)) : 0;
             return true;
         };
-        ReadResult unused = log.reader().readUncommitted(queueNo, offset, ReadLimits.ONE, sink, scratch);
+        var _ = log.reader().readUncommitted(queueNo, offset, ReadLimits.ONE, sink, scratch);
         return attempts[0];
     }
 

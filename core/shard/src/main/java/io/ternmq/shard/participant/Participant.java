@@ -38,7 +38,7 @@ public final class Participant {
                         ErrorCode.STALE_EPOCH,
                         "transaction number: " + transaction.number() + " (expected: at least " + number + ")");
             }
-            boolean unused = end(decision, transaction.producerId(), number, false, TransactionEnded.NO_DECISION);
+            var _ = end(decision, transaction.producerId(), number, false, TransactionEnded.NO_DECISION);
         }
         decision.requireSpace(Decision.RECORDS_BYTES);
         decision.requireMemory(MemoryUse.TRANSACTIONS, ProducerTransactions.ENTRY_BYTES);

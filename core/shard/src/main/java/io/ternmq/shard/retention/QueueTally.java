@@ -229,7 +229,7 @@ final class QueueTally {
     long firstStoredMs(Source source) {
         if (datedOffset != first) {
             datedOffset = first;
-            long unused = ages.oldEnd(
+            long _ = ages.oldEnd(
                     first, Math.min(end, first + 1), any -> true, source.log().reader(), source.scratch());
         }
         return ages.oldestMs();

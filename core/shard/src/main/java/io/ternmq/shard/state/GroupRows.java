@@ -37,30 +37,33 @@ public final class GroupRows {
     private GroupRows() {}
 
     static List<StateId> endedBy(ControlRecord record, StateTable table) {
-        if (record instanceof OffsetsCommitted committed) {
-            return endedBy(committed, table);
-        } else if (record instanceof OffsetsDeleted deleted) {
-            List<StateId> ended =
-                    new ArrayList<>(inTopic(table.ids(StateKind.OFFSET_METADATA, deleted.group()), deleted.topic()));
-            ended.addAll(inTopic(table.ids(StateKind.SUBSCRIPTION, deleted.group()), deleted.topic()));
-            if (deleted.topic().isEmpty()) {
-                ended.addAll(pendingOffsets(table, PENDING_GROUP, deleted.group()));
+        return switch (record) {
+            case OffsetsCommitted committed -> endedBy(committed, table);
+            case OffsetsDeleted deleted -> {
+                List<StateId> ended = new ArrayList<>(
+                        inTopic(table.ids(StateKind.OFFSET_METADATA, deleted.group()), deleted.topic()));
+                ended.addAll(inTopic(table.ids(StateKind.SUBSCRIPTION, deleted.group()), deleted.topic()));
+                if (deleted.topic().isEmpty()) {
+                    ended.addAll(pendingOffsets(table, PENDING_GROUP, deleted.group()));
+                }
+                yield ended;
             }
-            return ended;
-        } else if (record instanceof TopicDeleted deleted) {
-            List<StateId> ended = new ArrayList<>(inTopic(table.ids(StateKind.OFFSET_METADATA), deleted.topic()));
-            ended.addAll(pendingOffsets(table, PENDING_TOPIC, deleted.topic()));
-            return ended;
-        } else if (record instanceof GroupDeleted deleted) {
-            List<StateId> ended = new ArrayList<>(table.ids(StateKind.GROUP_MEMBER, deleted.group()));
-            ended.add(new StateId(StateKind.GROUP_STATE, List.of(deleted.group())));
-            ended.add(new StateId(StateKind.GROUP_LAST_USED, List.of(deleted.group())));
-            ended.add(KAFKA_ONLY.key(deleted.group()).id());
-            ended.addAll(table.ids(StateKind.SUBSCRIPTION, deleted.group()));
-            ended.addAll(table.ids(StateKind.UNSUBSCRIBED, deleted.group()));
-            return ended;
-        }
-        return List.of();
+            case TopicDeleted deleted -> {
+                List<StateId> ended = new ArrayList<>(inTopic(table.ids(StateKind.OFFSET_METADATA), deleted.topic()));
+                ended.addAll(pendingOffsets(table, PENDING_TOPIC, deleted.topic()));
+                yield ended;
+            }
+            case GroupDeleted deleted -> {
+                List<StateId> ended = new ArrayList<>(table.ids(StateKind.GROUP_MEMBER, deleted.group()));
+                ended.add(new StateId(StateKind.GROUP_STATE, List.of(deleted.group())));
+                ended.add(new StateId(StateKind.GROUP_LAST_USED, List.of(deleted.group())));
+                ended.add(KAFKA_ONLY.key(deleted.group()).id());
+                ended.addAll(table.ids(StateKind.SUBSCRIPTION, deleted.group()));
+                ended.addAll(table.ids(StateKind.UNSUBSCRIBED, deleted.group()));
+                yield ended;
+            }
+            default -> List.of();
+        };
     }
 
     private static List<StateId> endedBy(OffsetsCommitted committed, StateTable table) {

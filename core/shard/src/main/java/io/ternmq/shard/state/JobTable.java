@@ -92,6 +92,7 @@ public final class JobTable {
     }
 
     /** Drops expired outcomes. That needs no record, because {@link #outcome} ignores them anyway. */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     public void expire(long nowMs) {
         // Some outcomes are kept longer than those behind them, so the slices take turns at being searched whole.
         searchedSlice = (searchedSlice + 1) % SLICE_COUNT;

@@ -108,7 +108,7 @@ public final class ProducerTransactions {
     void apply(TransactionChange change, long position) {
         if (change instanceof TransactionBegun begun) {
             end(begun.transaction().producerId(), false);
-            OpenTransaction unused = begin(begun.transaction());
+            var _ = begin(begun.transaction());
         } else if (change instanceof TransactionExtended batch) {
             extend(batch, position);
         } else if (change instanceof TransactionEnded outcome) {

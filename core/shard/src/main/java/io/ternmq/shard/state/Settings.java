@@ -185,7 +185,7 @@ public final class Settings {
 
     private void changed(SettingKey key, @Nullable String before, @Nullable String now) {
         if (key.namespace().equals(SettingKey.MOVED_TIMERS)) {
-            boolean unused = now == null ? movedTimerKeys.remove(key.key()) : movedTimerKeys.add(key.key());
+            var _ = now == null ? movedTimerKeys.remove(key.key()) : movedTimerKeys.add(key.key());
         }
         heapBytes += HeapBytes.ofSetting(key, now) - HeapBytes.ofSetting(key, before);
         long addedBytes = HeapBytes.storedBytes(key, now) - HeapBytes.storedBytes(key, before);

@@ -213,61 +213,63 @@ public final class ShardState {
         for (StateId ended : GroupRows.endedBy(record, table())) {
             applySingleSlice(new StateChanged(ended, null), position);
         }
-        if (record instanceof TopicPut put) {
-            apply(put, position);
-        } else if (record instanceof TopicDeleted deleted) {
-            apply(deleted, position);
-        } else if (record instanceof GroupPut put) {
-            if (isUnapplied(GROUP_SLICES, put.config().name(), position)) {
-                groups.apply(put);
-                changedGroups.add(put.config().name());
+        switch (record) {
+            case TopicPut put -> apply(put, position);
+            case TopicDeleted deleted -> apply(deleted, position);
+            case GroupPut put -> {
+                if (isUnapplied(GROUP_SLICES, put.config().name(), position)) {
+                    groups.apply(put);
+                    changedGroups.add(put.config().name());
+                }
             }
-        } else if (record instanceof GroupDeleted deleted) {
-            if (isUnapplied(GROUP_SLICES, deleted.group(), position)) {
-                groups.apply(deleted);
-                changedGroups.add(deleted.group());
-                deletedGroups.put(deleted.group(), position);
+            case GroupDeleted deleted -> {
+                if (isUnapplied(GROUP_SLICES, deleted.group(), position)) {
+                    groups.apply(deleted);
+                    changedGroups.add(deleted.group());
+                    deletedGroups.put(deleted.group(), position);
+                }
+                if (isUnapplied(LEASE_SLICES, deleted.group(), position)) {
+                    leases.apply(deleted);
+                }
             }
-            if (isUnapplied(LEASE_SLICES, deleted.group(), position)) {
-                leases.apply(deleted);
+            case OffsetsCommitted committed ->
+                progress.apply(committed.offsets().stream()
+                        .filter(row -> isUnapplied(PROGRESS_SLICES, row.group(), position))
+                        .toList());
+            case OffsetsDeleted deleted -> {
+                if (isUnapplied(PROGRESS_SLICES, deleted.group(), position)) {
+                    progress.apply(deleted);
+                }
+                if (isUnapplied(LEASE_SLICES, deleted.group(), position)) {
+                    leases.apply(deleted);
+                }
             }
-        } else if (record instanceof OffsetsCommitted committed) {
-            progress.apply(committed.offsets().stream()
-                    .filter(row -> isUnapplied(PROGRESS_SLICES, row.group(), position))
-                    .toList());
-        } else if (record instanceof OffsetsDeleted deleted) {
-            if (isUnapplied(PROGRESS_SLICES, deleted.group(), position)) {
-                progress.apply(deleted);
+            case LeaseRecord lease -> {
+                if (isUnapplied(LEASE_SLICES, lease.group(), position)) {
+                    leases.apply(lease);
+                }
             }
-            if (isUnapplied(LEASE_SLICES, deleted.group(), position)) {
-                leases.apply(deleted);
+            case HalfMessageChange change ->
+                halfMessages.apply(change, id -> position >= stamps[HALF_SLICES + StateBuckets.of(id)]);
+            case TimerRecord timer -> timers.apply(timer, position);
+            case JobRecord job -> jobs.apply(job, position);
+            case QueuesTrimmed trimmed -> {
+                if (isUnapplied(TOPIC_SLICES, trimmed.topic(), position)) {
+                    apply(trimmed);
+                }
             }
-        } else if (record instanceof LeaseRecord lease) {
-            if (isUnapplied(LEASE_SLICES, lease.group(), position)) {
-                leases.apply(lease);
+            case ProducerChange change -> producers.apply(change, producerTransactions, unappliedProducers(position));
+            case TransactionChange change -> {
+                if (position >= stamps[CURSOR_SLICE]) {
+                    producerTransactions.apply(change, position);
+                }
             }
-        } else if (record instanceof HalfMessageChange change) {
-            halfMessages.apply(change, id -> position >= stamps[HALF_SLICES + StateBuckets.of(id)]);
-        } else if (record instanceof TimerRecord timer) {
-            timers.apply(timer, position);
-        } else if (record instanceof JobRecord job) {
-            jobs.apply(job, position);
-        } else if (record instanceof QueuesTrimmed trimmed) {
-            if (isUnapplied(TOPIC_SLICES, trimmed.topic(), position)) {
-                apply(trimmed);
+            case FirstSendChange change -> {
+                if (isUnapplied(TOPIC_SLICES, change.topic(), position)) {
+                    apply(change);
+                }
             }
-        } else if (record instanceof ProducerChange change) {
-            producers.apply(change, producerTransactions, unappliedProducers(position));
-        } else if (record instanceof TransactionChange change) {
-            if (position >= stamps[CURSOR_SLICE]) {
-                producerTransactions.apply(change, position);
-            }
-        } else if (record instanceof FirstSendChange change) {
-            if (isUnapplied(TOPIC_SLICES, change.topic(), position)) {
-                apply(change);
-            }
-        } else {
-            applySingleSlice(LegacyState.read(record), position);
+            default -> applySingleSlice(LegacyState.read(record), position);
         }
     }
 

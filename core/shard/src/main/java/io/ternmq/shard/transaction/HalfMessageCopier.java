@@ -103,7 +103,7 @@ public final class HalfMessageCopier {
     void release(HalfMessage half, boolean isDelivered, Decision decision) {
         WaitingCharges charges = decision.charges();
         if (charges.isNeeded()) {
-            var unused = read(half, source -> {
+            var _ = read(half, source -> {
                 if (isDelivered) {
                     charges.delivered(source);
                 } else {

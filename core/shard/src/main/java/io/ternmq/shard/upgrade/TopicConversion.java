@@ -23,7 +23,7 @@ public final class TopicConversion implements Conversion {
             topics.add(new TopicPut(topic.config(), topic.reservedQueueNos(), topic.part()));
         }
         if (!topics.isEmpty()) {
-            boolean unused = TopicChanges.appendSome(decision, topics.iterator());
+            var _ = TopicChanges.appendSome(decision, topics.iterator());
             return false;
         }
         List<SettingKey> obsolete = new ArrayList<>();

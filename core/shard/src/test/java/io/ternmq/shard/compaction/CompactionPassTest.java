@@ -474,7 +474,7 @@ class CompactionPassTest {
     }
 
     private @Nullable Object moved(EncodedMessage message, int queueNo) {
-        long unused = log.appendMoved(
+        var _ = log.appendMoved(
                 message.buffer(), message.index(), message.length(), queueNo, message.tagHash(), message.keyHashes());
         return null;
     }

@@ -20,7 +20,7 @@ class QueueNumberSetTest {
             assertThat(set.contains(queueNo)).isEqualTo(model.contains(queueNo));
             boolean isAdded = random.nextInt(5_000) > step * 2;
             set.set(queueNo, isAdded);
-            boolean unused = isAdded ? model.add(queueNo) : model.remove(queueNo);
+            var _ = isAdded ? model.add(queueNo) : model.remove(queueNo);
             assertThat(Arrays.stream(set.toArray()).boxed().toList()).isEqualTo(List.copyOf(model));
             assertThat(set.runCount())
                     .isEqualTo(model.stream().map(each -> each / 64).distinct().count());

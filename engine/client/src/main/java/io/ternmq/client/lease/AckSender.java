@@ -68,7 +68,7 @@ final class AckSender {
             return;
         }
         try {
-            Runnable unused = context.connections().schedule(DELAY_MAX, call::submit);
+            Runnable _ = context.connections().schedule(DELAY_MAX, call::submit);
         } catch (ClosedException closed) {
             call.submit(); // fails the call, because the client is closed
         }

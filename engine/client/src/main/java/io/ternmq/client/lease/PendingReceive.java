@@ -73,7 +73,7 @@ final class PendingReceive {
         if (result.isDone()) {
             return;
         }
-        CompletableFuture<?> unused = topic.brokers().whenComplete((brokers, failure) -> {
+        CompletableFuture<?> _ = topic.brokers().whenComplete((brokers, failure) -> {
             if (failure != null) {
                 fail(failure);
             } else if (brokers.isEmpty()) {
@@ -92,7 +92,7 @@ final class PendingReceive {
             pollEach(brokers, index);
             return;
         }
-        CompletableFuture<?> unused = topic.receiveOrRank(brokers.get(index), request)
+        CompletableFuture<?> _ = topic.receiveOrRank(brokers.get(index), request)
                 .whenComplete((response, failure) -> {
                     if (failure != null) {
                         pollFirst(brokers, index + 1);
@@ -164,7 +164,7 @@ final class PendingReceive {
         void listen(String broker, boolean isAwaited) {
             Polls.Poll poll = topic.polls()
                     .join(broker, () -> topic.receive(broker, request, Math.max(0, remainingMs())), this::buffer);
-            CompletableFuture<?> unused = poll.hasMessages().whenComplete((some, failure) -> {
+            CompletableFuture<?> _ = poll.hasMessages().whenComplete((some, failure) -> {
                 // A caller cancels the receive by completing its result.
                 if (result.isDone() || deliver()) {
                     return;
@@ -223,7 +223,7 @@ final class PendingReceive {
     }
 
     private void handle(CompletableFuture<List<LeasedMessage>> poll, Runnable onEmpty, Consumer<Throwable> onFailure) {
-        CompletableFuture<?> unused = poll.whenComplete((received, failure) -> {
+        CompletableFuture<?> _ = poll.whenComplete((received, failure) -> {
             if (failure != null) {
                 onFailure.accept(failure);
             } else if (!deliver(received)) {
@@ -273,7 +273,7 @@ final class PendingReceive {
     private void schedule(Duration delay, Runnable task) {
         try {
             Runnable cancel = context.connections().schedule(delay, task);
-            CompletableFuture<?> unused = result.whenComplete((received, failure) -> cancel.run());
+            CompletableFuture<?> _ = result.whenComplete((received, failure) -> cancel.run());
         } catch (ClosedException closed) {
             fail(closed);
         }

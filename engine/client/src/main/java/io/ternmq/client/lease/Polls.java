@@ -40,7 +40,7 @@ final class Polls {
         if (existing != null) {
             return new Poll(existing, true);
         }
-        CompletableFuture<?> unused = request.get().whenComplete((received, failure) -> {
+        CompletableFuture<?> _ = request.get().whenComplete((received, failure) -> {
             if (failure == null) {
                 // Buffer the messages before removing the poll, so that a receive either joins the poll or finds them.
                 buffer.accept(received);

@@ -131,7 +131,7 @@ public final class PopClient {
                 watch();
             }
             if (isQuiesced) {
-                Runnable unused = context.connections().schedule(QUIESCED_BUFFER_TIME, () -> {
+                Runnable _ = context.connections().schedule(QUIESCED_BUFFER_TIME, () -> {
                     if (isQuiesced) {
                         CompletableFuture<Void> unusedRelease = releaseBuffered();
                     }
@@ -144,7 +144,7 @@ public final class PopClient {
             LeasedMessage oldest = queue.peek();
             if (oldest != null && !isWatched && !closed && poller.isTern()) {
                 isWatched = true;
-                Runnable unused = context.connections().schedule(BUFFER_TIME, () -> release(drainUnlessTaken(oldest)));
+                Runnable _ = context.connections().schedule(BUFFER_TIME, () -> release(drainUnlessTaken(oldest)));
             }
         }
 
@@ -213,14 +213,14 @@ public final class PopClient {
         @Override
         public void release(List<LeasedMessage> messages) {
             for (LeasedMessage message : messages) {
-                CompletableFuture<Void> unused = PopClient.this.release(message);
+                var _ = PopClient.this.release(message);
             }
         }
 
         @Override
         public void discard(List<LeasedMessage> messages) {
             for (LeasedMessage message : messages) {
-                CompletableFuture<Void> unused = ack(message);
+                var _ = ack(message);
             }
         }
     }
@@ -393,7 +393,7 @@ public final class PopClient {
     public void close() {
         closed = true;
         acks.flush(false);
-        CompletableFuture<Void> unused = releaseBuffered();
+        var _ = releaseBuffered();
     }
 
     /** See {@link GroupMember#quiesce}. */

@@ -110,7 +110,7 @@ public final class ClientRegistration implements ConnectionListener {
         if (known != null) {
             return known;
         }
-        CompletableFuture<Void> unused = register(Stream.of(RouteCache.TEMPLATE_TOPIC), 0)
+        CompletableFuture<Void> _ = register(Stream.of(RouteCache.TEMPLATE_TOPIC), 0)
                 .whenComplete((sent, failure) -> {
                     if (failure == null) {
                         mine.complete(null);
@@ -148,7 +148,7 @@ public final class ClientRegistration implements ConnectionListener {
                     if (failure == null) {
                         return membership;
                     }
-                    CompletableFuture<Void> unused = membership.leave();
+                    var _ = membership.leave();
                     throw failure instanceof CompletionException wrapped ? wrapped : new CompletionException(failure);
                 });
     }
@@ -245,7 +245,7 @@ public final class ClientRegistration implements ConnectionListener {
         for (String group : Set.copyOf(producerGroups)) {
             producerGroups.remove(group);
             registrations.remove(group);
-            CompletableFuture<Void> unused = unregister("producerGroup", group);
+            var _ = unregister("producerGroup", group);
         }
     }
 
@@ -289,7 +289,7 @@ public final class ClientRegistration implements ConnectionListener {
                 Stream.concat(Stream.of(RouteCache.TEMPLATE_TOPIC), topics).distinct();
         CompletableFuture<?> brokers =
                 producerGroups.isEmpty() ? CompletableFuture.allOf() : routeCache.refreshBrokers();
-        CompletableFuture<?> unused = CompletableFuture.allOf(brokers, Futures.all(routed.map(routeCache::route)))
+        CompletableFuture<?> _ = CompletableFuture.allOf(brokers, Futures.all(routed.map(routeCache::route)))
                 .whenComplete((all, failure) -> {
                     if (failure != null) {
                         renewProducers();
@@ -321,7 +321,7 @@ public final class ClientRegistration implements ConnectionListener {
 
     private void renew(int triesLeft) {
         isRenewing.set(false); // a failure reported from now on may concern a leader that this attempt does not find
-        CompletableFuture<?> unused = routeCache
+        CompletableFuture<?> _ = routeCache
                 .refreshBrokers()
                 .thenCompose(current -> Futures.all(current.values().stream()
                                 .distinct()
@@ -337,7 +337,7 @@ public final class ClientRegistration implements ConnectionListener {
 
     private void heartbeatAll() {
         for (HostPort broker : routeCache.brokers()) {
-            CompletableFuture<Void> unused = sendHeartbeat(connections.to(broker));
+            var _ = sendHeartbeat(connections.to(broker));
         }
     }
 
@@ -348,7 +348,7 @@ public final class ClientRegistration implements ConnectionListener {
                 .map(this::sendHeartbeat)
                 .toList();
         CompletableFuture<Void> result = new CompletableFuture<>();
-        CompletableFuture<?> unused = Futures.all(sent).whenComplete((all, failure) -> {
+        CompletableFuture<?> _ = Futures.all(sent).whenComplete((all, failure) -> {
             if (sent.isEmpty() || sent.stream().allMatch(CompletableFuture::isCompletedExceptionally)) {
                 result.completeExceptionally(joinFailure(failure));
             }
@@ -365,7 +365,7 @@ public final class ClientRegistration implements ConnectionListener {
     }
 
     private static void completeWith(CompletableFuture<Void> one, CompletableFuture<Void> result) {
-        CompletableFuture<Void> unused = one.thenRun(() -> result.complete(null));
+        CompletableFuture<Void> _ = one.thenRun(() -> result.complete(null));
     }
 
     private CompletableFuture<Void> sendHeartbeat(ServerConnection broker) {
@@ -389,7 +389,7 @@ public final class ClientRegistration implements ConnectionListener {
         String name = request.get("consumerGroup");
         JoinedGroup group = name == null ? null : groups.get(name);
         if (group != null) {
-            CompletableFuture<Void> unused = refreshMembers(group);
+            var _ = refreshMembers(group);
         }
         return PushResponse.OK;
     }
@@ -432,7 +432,7 @@ public final class ClientRegistration implements ConnectionListener {
     @Override
     public void opened(ServerConnection connection) {
         if (!isIdle() && routeCache.isBroker(connection.address())) {
-            CompletableFuture<Void> unused = sendHeartbeat(connection);
+            var _ = sendHeartbeat(connection);
         }
     }
 
@@ -454,6 +454,6 @@ public final class ClientRegistration implements ConnectionListener {
 
     /** Sending a heartbeat reopens the connection. */
     private void reconnect(ServerConnection connection) {
-        CompletableFuture<Void> unused = sendHeartbeat(connection);
+        var _ = sendHeartbeat(connection);
     }
 }

@@ -101,6 +101,7 @@ public final class RecordReader {
         boolean isCompressed = (sysFlag & SysFlag.COMPRESSED) != 0;
         byte[] body = isCompressed ? Bodies.decompress(stored, sysFlag) : stored;
         int queueId = record.queueId();
+        @SuppressWarnings("ReferenceEquality") // the same instance is meant
         var details = new EncodedDetails(
                 broker,
                 storedTopic,

@@ -113,7 +113,7 @@ public final class Replies {
                 registration.clientId(),
                 PropertyNames.TTL,
                 Long.toString(timeout.toMillis()));
-        CompletableFuture<?> unused = registration
+        CompletableFuture<?> _ = registration
                 .joinProducers(producerGroup)
                 .thenCompose(known -> sendClient.send(partition, message, reserved))
                 .whenComplete((receipt, failure) -> {
@@ -125,7 +125,7 @@ public final class Replies {
     }
 
     private static void whenDone(CompletableFuture<?> future, Runnable action) {
-        CompletableFuture<?> unused = future.whenComplete((reply, failure) -> action.run());
+        CompletableFuture<?> _ = future.whenComplete((reply, failure) -> action.run());
     }
 
     /** Replies to a request. The future completes when the caller has received the reply. */

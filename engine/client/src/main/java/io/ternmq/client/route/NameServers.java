@@ -59,7 +59,7 @@ public final class NameServers {
      */
     public <T> CompletableFuture<T> request(Supplier<Call> newCall, Call.ResponseDecoder<T> reader) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        CompletableFuture<?> unused = servers.addresses().whenComplete((addresses, failure) -> {
+        CompletableFuture<?> _ = servers.addresses().whenComplete((addresses, failure) -> {
             if (failure == null) {
                 skipUnresponsive(addresses);
                 new Failover<>(newCall, reader, addresses, result).start(0);
@@ -123,7 +123,7 @@ public final class NameServers {
         private void ask(int attempt, ServerConnection connection, int tries) {
             Call call = isApplication ? newCall.get().field(OtherSite.OF_APPLICATION, true) : newCall.get();
             var isSentAway = new AtomicBoolean();
-            CompletableFuture<?> unused = call.to(connection, response -> {
+            CompletableFuture<?> _ = call.to(connection, response -> {
                         if (OtherSite.isSentAway(response)) {
                             isSentAway.set(true);
                             throw WireErrors.rejected(call.what(), response);
@@ -159,7 +159,7 @@ public final class NameServers {
                 return;
             }
             try {
-                Runnable unused = connections.schedule(WATCH_INTERVAL, () -> watch(attempt, connection));
+                Runnable _ = connections.schedule(WATCH_INTERVAL, () -> watch(attempt, connection));
             } catch (ClosedException closed) {
                 result.completeExceptionally(closed);
             }

@@ -145,7 +145,7 @@ public final class RouteCache {
         }
         entry.readNs = nowNs;
         CompletableFuture<List<Partition>> result = new CompletableFuture<>();
-        CompletableFuture<?> unused = fetch(topic)
+        CompletableFuture<?> _ = fetch(topic)
                 .whenComplete((route, failure) -> result.complete((failure == null ? route : entry.route).readable()));
         try {
             Runnable cancel = connections.schedule(READABLE_WAIT, () -> result.complete(entry.route.readable()));
@@ -191,7 +191,7 @@ public final class RouteCache {
         Entry entry = byTopic.get(topic);
         if (entry != null && entry.isStale(nowNs) && !entry.refreshing) {
             entry.refreshing = true;
-            CompletableFuture<?> unused = fetch(topic).whenComplete((route, failure) -> entry.refreshing = false);
+            CompletableFuture<?> _ = fetch(topic).whenComplete((route, failure) -> entry.refreshing = false);
         }
         return entry;
     }
@@ -203,7 +203,7 @@ public final class RouteCache {
         if (known != null) {
             return known;
         }
-        CompletableFuture<?> unused = fetchFromNameServers(topic).whenComplete((route, failure) -> {
+        CompletableFuture<?> _ = fetchFromNameServers(topic).whenComplete((route, failure) -> {
             lookups.remove(topic, created);
             if (failure == null) {
                 created.complete(route);
@@ -344,7 +344,7 @@ public final class RouteCache {
             relocating.remove(broker);
             return;
         }
-        CompletableFuture<?> unused = fetch(topic).whenComplete((route, failure) -> {
+        CompletableFuture<?> _ = fetch(topic).whenComplete((route, failure) -> {
             try {
                 int left = connections.to(dead).isBroken() ? triesLeft - 1 : 0;
                 connections.schedule(Duration.ofMillis(FAILOVER_REFRESH_MS), () -> relocate(broker, dead, left));

@@ -7,6 +7,7 @@ import io.ternmq.protocol.partition.PartitionNumbers;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.SendRequest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -139,6 +140,6 @@ public record TopicRoute(
                 numbers.put(new Partition(topic, broker, id), number);
             }
         }
-        return numbers;
+        return Collections.unmodifiableMap(numbers);
     }
 }

@@ -51,7 +51,7 @@ final class PendingSend<T> extends Request {
     static PendingSend<SendReceipt> oneWay(SendContext context, WireMessage encoded) {
         var send = new PendingSend<SendReceipt>(context, encoded, SendOptions.NONE, (receipt, response) -> receipt);
         send.isOneWay = true;
-        var unused = send.result.whenComplete((none, failure) -> LOG.debug("Dropped a one-way message", failure));
+        var _ = send.result.whenComplete((none, failure) -> LOG.debug("Dropped a one-way message", failure));
         return send;
     }
 

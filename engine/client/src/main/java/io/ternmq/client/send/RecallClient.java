@@ -73,7 +73,7 @@ public final class RecallClient {
             return RecallResult.CANCELLED;
         }
         // A broker that responded has cancelled nothing, so only the failures decide whether the outcome is unknown.
-        var unused = Outcomes.ofParts(results.stream().filter(CompletableFuture::isCompletedExceptionally))
+        var _ = Outcomes.ofParts(results.stream().filter(CompletableFuture::isCompletedExceptionally))
                 .join();
         return results.stream().map(CompletableFuture::join).anyMatch(RecallResult.DELIVERED::equals)
                 ? RecallResult.DELIVERED
@@ -121,7 +121,7 @@ public final class RecallClient {
     /** @throws InvalidRequestException if the handle is malformed */
     public static void check(String handle) {
         if (!handle.startsWith(RESERVED)) {
-            String unused = broker(handle);
+            var _ = broker(handle);
         }
     }
 

@@ -81,7 +81,7 @@ public final class SendClient {
                     message.original() != null,
                     listener);
         } else {
-            var unused = send(partition, message).whenComplete(listener::onComplete);
+            var _ = send(partition, message).whenComplete(listener::onComplete);
         }
     }
 

@@ -58,7 +58,7 @@ final class TopicCreationGate {
         }
         send.run();
         if (isFirst) {
-            CompletableFuture<?> unused = result.whenComplete((stored, failure) -> drain(topic));
+            CompletableFuture<?> _ = result.whenComplete((stored, failure) -> drain(topic));
         }
     }
 

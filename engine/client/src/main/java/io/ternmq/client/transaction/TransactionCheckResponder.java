@@ -14,7 +14,6 @@ import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -94,12 +93,12 @@ public final class TransactionCheckResponder implements AutoCloseable {
 
     private void respond(ServerConnection from, HalfMessageRef ref, StoredMessage message) {
         if (isOpen.test(message)) {
-            CompletableFuture<Void> unused = endTransactionClient.respondInProgress(from, ref);
+            var _ = endTransactionClient.respondInProgress(from, ref);
             return;
         }
         Decision decision = checker.apply(message);
         if (decision != Decision.UNKNOWN) {
-            CompletableFuture<Void> unused = endTransactionClient.respondToCheck(from, ref, decision);
+            var _ = endTransactionClient.respondToCheck(from, ref, decision);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.ternmq.client.wire;
 
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
@@ -37,7 +36,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
                 serverConnection.connected(ctx.channel());
             } else {
                 cause = handshakeFailure(handshake.cause());
-                ChannelFuture unused = ctx.close();
+                var _ = ctx.close();
             }
         }
     }
@@ -79,6 +78,6 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             cause = failure;
         }
         LOG.debug("Error on the {}", serverConnection, failure);
-        ChannelFuture unused = ctx.close();
+        var _ = ctx.close();
     }
 }

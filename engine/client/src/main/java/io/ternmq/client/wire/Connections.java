@@ -108,8 +108,7 @@ public final class Connections implements AutoCloseable {
         closed = true;
         CompletableFuture<Void> ended = Futures.all(byAddress.values().stream().map(ServerConnection::close));
         if (inEventLoop()) {
-            CompletableFuture<?> unused =
-                    ended.thenApply(nothing -> shutdownLoops().isDone());
+            CompletableFuture<?> _ = ended.thenApply(nothing -> shutdownLoops().isDone());
             return;
         }
         try {

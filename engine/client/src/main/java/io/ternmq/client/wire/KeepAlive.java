@@ -56,8 +56,7 @@ final class KeepAlive {
     void check(long nowMs, boolean onlyLongPolls) {
         if (!pingSent && idleMs(nowMs) >= (onlyLongPolls ? LONG_POLL_IDLE_MS_MAX : IDLE_MS_MAX)) {
             pingSent = true;
-            CompletableFuture<Integer> unused = new Call(
-                            RequestCode.CHECK_CLIENT_CONFIG, "ping the server", pingTimeoutMs)
+            CompletableFuture<Integer> _ = new Call(RequestCode.CHECK_CLIENT_CONFIG, "ping the server", pingTimeoutMs)
                     .body(NO_SUBSCRIPTION)
                     .to(serverConnection, RemotingFrame::code);
         }

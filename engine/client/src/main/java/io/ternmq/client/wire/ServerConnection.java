@@ -247,6 +247,7 @@ public final class ServerConnection {
     }
 
     /** Resumes writing when the channel becomes writable. */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     void writabilityChanged(Channel changed) {
         if (changed == channel && changed.isWritable()) {
             stalledSinceMs = NOT_STALLED;
@@ -340,7 +341,7 @@ public final class ServerConnection {
     private void writeBuffered(Channel open) {
         ByteBuf bytes = writer.detach();
         if (bytes != null) {
-            ChannelFuture unused = open.write(bytes, open.voidPromise());
+            var _ = open.write(bytes, open.voidPromise());
         }
     }
 
@@ -403,7 +404,7 @@ public final class ServerConnection {
         LOG.debug("Closing the {}: the server {}", this, symptom);
         closeReason = symptom + ", so the client closed the connection";
         unresponsive = true;
-        ChannelFuture unused = open.close();
+        var _ = open.close();
     }
 
     /**
@@ -421,7 +422,7 @@ public final class ServerConnection {
         }
         Channel open = channel;
         if (isSentAway && open != null && inFlightRequests.hasOnlyLongPolls()) {
-            ChannelFuture unused = open.close();
+            var _ = open.close();
         }
     }
 
@@ -450,7 +451,7 @@ public final class ServerConnection {
         connecting = true;
         long waitMs = notBeforeMs - context.nowMs();
         if (waitMs > 0) {
-            ScheduledFuture<?> unused = loop.schedule(this::connect, waitMs, TimeUnit.MILLISECONDS);
+            ScheduledFuture<?> _ = loop.schedule(this::connect, waitMs, TimeUnit.MILLISECONDS);
         } else {
             connect();
         }
@@ -460,7 +461,7 @@ public final class ServerConnection {
         if (closed && !hasPendingWrites()) {
             return;
         }
-        CompletableFuture<?> unused = context.resolve(address.host())
+        CompletableFuture<?> _ = context.resolve(address.host())
                 .whenComplete((found, failure) -> context.execute(loop, () -> onResolved(found, failure), () -> {}));
     }
 
@@ -535,6 +536,7 @@ public final class ServerConnection {
         drain();
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     void disconnected(Channel gone, @Nullable Throwable cause) {
         if (connecting && channel == null) {
             dialFailed(cause);
@@ -599,7 +601,7 @@ public final class ServerConnection {
         PushResponse response = handlePush(frame);
         Channel open = channel;
         if (!frame.isOneway() && open != null) {
-            ChannelFuture unused = open.writeAndFlush(context.encodeResponse(frame, response), open.voidPromise());
+            var _ = open.writeAndFlush(context.encodeResponse(frame, response), open.voidPromise());
         }
     }
 
@@ -672,14 +674,13 @@ public final class ServerConnection {
     private void halfClose(Channel open) {
         ChannelFuture unusedEnd = open.closeFuture().addListener(gone -> ended.complete(null));
         ChannelFuture unusedWrite = open.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(last -> {
-            ChannelFuture unused =
-                    open instanceof DuplexChannel plain && open.pipeline().get(SslHandler.class) == null
-                            ? plain.shutdownOutput()
-                            : open.close();
+            var _ = open instanceof DuplexChannel plain && open.pipeline().get(SslHandler.class) == null
+                    ? plain.shutdownOutput()
+                    : open.close();
         });
         ScheduledFuture<?> unusedLimit = loop.schedule(
                 () -> {
-                    ChannelFuture unused = open.close();
+                    var _ = open.close();
                 },
                 HALF_CLOSE_MS_MAX,
                 TimeUnit.MILLISECONDS);

@@ -121,7 +121,7 @@ class AckSenderTest {
     @Test
     void anOffsetBeyondTheBitmapIsSentAlone() {
         PopHandle handle = handle(0);
-        Asked unused = sendFirst(handle);
+        var _ = sendFirst(handle);
 
         ack(handle, 1_000_000);
 
@@ -134,7 +134,7 @@ class AckSenderTest {
     @Test
     void closingTheClientFailsEachAcknowledgementOnce() {
         PopHandle handle = handle(0);
-        Asked unused = sendFirst(handle);
+        var _ = sendFirst(handle);
         ack(handle, 1);
         ack(handle, 2);
 

@@ -248,7 +248,7 @@ class PopClientTest {
 
     @Test
     void theLargestCountIsRequestedOnlyAfterSmallMessages() {
-        List<Asked> unused = takesOfHundreds(asked -> Answer.ok("{\"table\":{\"product\":\"TernMQ\"}}"));
+        List<Asked> _ = takesOfHundreds(asked -> Answer.ok("{\"table\":{\"product\":\"TernMQ\"}}"));
         a.behave(LocalBroker.routes(Map.of("a", a.address()), asked -> message("m".repeat(1_000))));
         var request = new LeaseRequest("orders", PopClient.RECEIVE_MAX, INVISIBLE, WAIT);
 
@@ -276,7 +276,7 @@ class PopClientTest {
 
     @Test
     void brokerTypeIsQueriedAgainAfterARejection() {
-        List<Asked> unused = takesOfHundreds(asked -> Answer.ok("{\"table\":{\"product\":\"TernMQ\"}}"));
+        List<Asked> _ = takesOfHundreds(asked -> Answer.ok("{\"table\":{\"product\":\"TernMQ\"}}"));
         a.behave(LocalBroker.routes(
                 Map.of("a", a.address()),
                 asked -> asked.code() == RequestCode.POP_MESSAGE

@@ -103,7 +103,7 @@ class SendAccumulatorTest {
                 Duration.ZERO,
                 () -> { // so that the event loop writes nothing in between
                     client.submit(second, message("early"), (receipt, failure) -> {});
-                    var unused = client.sendAcross(List.of(partition, second), List.of(message("a"), message("b")));
+                    var _ = client.sendAcross(List.of(partition, second), List.of(message("a"), message("b")));
                     client.submit(second, message("late"), (receipt, failure) -> {});
                 });
 
@@ -131,7 +131,7 @@ class SendAccumulatorTest {
 
         // A batch that begins with a large message would not be held back.
         for (int kib : new int[] {10, 200, 100, 300, 1}) {
-            var unused = send("x".repeat(kib * 1024));
+            var _ = send("x".repeat(kib * 1024));
         }
         client.sendOneWay(partition, message("last"));
 
@@ -214,7 +214,7 @@ class SendAccumulatorTest {
     /** Leaves so many requests without a response that the next batch is held back. */
     private void fillPipeline() {
         for (int i = 0; i < BATCHES_IN_FLIGHT; i++) {
-            var unused = send("first");
+            var _ = send("first");
             assertThat(awaitSend(i).code()).isEqualTo(RequestCode.SEND_MESSAGE_V2);
         }
     }
@@ -226,7 +226,7 @@ class SendAccumulatorTest {
     private CompletableFuture<SendReceipt> send(String text) {
         var result = new CompletableFuture<SendReceipt>();
         client.submit(partition, message(text), (receipt, failure) -> {
-            boolean unused = failure == null ? result.complete(receipt) : result.completeExceptionally(failure);
+            var _ = failure == null ? result.complete(receipt) : result.completeExceptionally(failure);
         });
         return result;
     }
@@ -262,6 +262,6 @@ class SendAccumulatorTest {
         while (batch.next()) {
             bodies.add(new String(send.body(), batch.bodyIndex(), batch.bodyLength(), UTF_8));
         }
-        return bodies;
+        return Collections.unmodifiableList(bodies);
     }
 }

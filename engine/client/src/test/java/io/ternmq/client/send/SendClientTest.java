@@ -56,7 +56,7 @@ class SendClientTest {
         Partition partition = routeCache.writable("orders").join().get(0);
         for (int i = 0; i < 4; i++) {
             int underWay = i + 1;
-            CompletableFuture<?> unused = sendClient.send(partition, message("first"));
+            var _ = sendClient.send(partition, message("first"));
             await().until(() ->
                     LocalBroker.asked(server, RequestCode.SEND_MESSAGE_V2).size() == underWay);
         }
@@ -92,7 +92,7 @@ class SendClientTest {
         server.behave(LocalBroker.routes(Map.of("a", new HostPort("127.0.0.1", 1)), asked -> null));
         way.accept(sendClient, routeCache.writable("orders").join().get(0));
         await().until(() -> {
-            List<Partition> unused = routeCache.writable("orders").join();
+            var _ = routeCache.writable("orders").join();
             return LocalBroker.asked(server, RequestCode.GET_ROUTEINFO_BY_TOPIC).size() > 1;
         });
     }
@@ -118,13 +118,13 @@ class SendClientTest {
     static List<Named<BiConsumer<SendClient, Partition>>> ways() {
         return List.of(
                 Named.of("one", (sendClient, partition) -> {
-                    CompletableFuture<?> unused = sendClient.send(partition, message("one"));
+                    var _ = sendClient.send(partition, message("one"));
                 }),
                 Named.of("a batch", (sendClient, partition) -> {
-                    CompletableFuture<?> unused = sendClient.send(partition, List.of(message("one"), message("two")));
+                    var _ = sendClient.send(partition, List.of(message("one"), message("two")));
                 }),
                 Named.of("a half message", (sendClient, partition) -> {
-                    CompletableFuture<?> unused = sendClient.prepare(partition, message("one"), "shop");
+                    var _ = sendClient.prepare(partition, message("one"), "shop");
                 }),
                 Named.of("one-way", (sendClient, partition) -> sendClient.sendOneWay(partition, message("one"))));
     }

@@ -101,14 +101,14 @@ public final class LocalServer implements AutoCloseable {
             asked.add(request);
             Answer answer = current.answer(request);
             if (answer != null) {
-                ChannelFuture unused = send(ctx.channel(), frame.format(), request, answer);
+                var _ = send(ctx.channel(), frame.format(), request, answer);
             }
         }
 
         /** What cannot be read ends the connection, as at a real server. */
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            ChannelFuture unused = ctx.close();
+            var _ = ctx.close();
         }
     }
 

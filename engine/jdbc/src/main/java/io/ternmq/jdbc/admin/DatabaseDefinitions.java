@@ -42,7 +42,7 @@ record DatabaseDefinitions(AdminContext context, ServerAdmin admin) implements D
 
     @Override
     public void check(List<TopicDefinition> topics, List<GroupDefinition> groups) {
-        Checked unused = checked(topics, groups);
+        var _ = checked(topics, groups);
     }
 
     /** Checks everything first, because each topic and group is stored in a transaction of its own. */
@@ -72,7 +72,7 @@ record DatabaseDefinitions(AdminContext context, ServerAdmin admin) implements D
         int addedGroups = (int) groups.stream()
                 .filter(group -> !knownGroups.containsKey(group.name()))
                 .count();
-        boolean unused = context.await(context.parts().topics().requireCapacity(addedPartitions, addedGroups));
+        var _ = context.await(context.parts().topics().requireCapacity(addedPartitions, addedGroups));
         return new Checked(topics, groups);
     }
 

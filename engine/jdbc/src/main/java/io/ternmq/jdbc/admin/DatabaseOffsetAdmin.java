@@ -15,6 +15,7 @@ import io.ternmq.protocol.window.ParkedKey;
 import io.ternmq.runtime.message.EpochMillis;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -216,7 +217,7 @@ record DatabaseOffsetAdmin(AdminContext context) implements OffsetAdmin {
                                 errors.get(first.offset())));
                     }
                 });
-        return blocked;
+        return Collections.unmodifiableList(blocked);
     }
 
     @Override

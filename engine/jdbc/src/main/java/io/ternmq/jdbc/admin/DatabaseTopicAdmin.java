@@ -213,7 +213,7 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
                 .map(ScheduleAdmin.Status::schedule)
                 .filter(schedule -> schedule.topic().equals(name))
                 .forEach(schedule -> {
-                    boolean unused = AdminException.runIfFound(() -> schedules.delete(schedule.name()));
+                    boolean _ = AdminException.runIfFound(() -> schedules.delete(schedule.name()));
                 });
         return context.await(context.parts().topics().delete(name));
     }

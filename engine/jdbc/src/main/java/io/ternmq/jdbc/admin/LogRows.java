@@ -130,7 +130,7 @@ record LogRows(AdminSql sql) {
                 leading.add(entry);
             }
         }
-        return leading;
+        return Collections.unmodifiableList(leading);
     }
 
     /** Adds the bodies. Leaves out a message that retention or a failover has removed since its entry was read. */

@@ -64,7 +64,7 @@ final class AdaptivePoll {
             isRunning = true;
             isWoken = false;
         }
-        CompletableFuture<Outcome> unused = session.submit(operation, work).whenComplete(this::onRun);
+        CompletableFuture<Outcome> _ = session.submit(operation, work).whenComplete(this::onRun);
     }
 
     private synchronized void onRun(@Nullable Outcome outcome, @Nullable Throwable failure) {

@@ -50,7 +50,7 @@ final class FailureRecorder {
         GroupPartition key = next.getKey();
         Map<Long, String> errors = next.getValue();
         unwritten.remove(key);
-        var unused = session.run(
+        var _ = session.run(
                         "storing a consumer's errors", connection -> rows.add(connection, key.group, key.part, errors))
                 .whenComplete((stored, failure) -> {
                     if (failure != null && !session.isClosed()) {

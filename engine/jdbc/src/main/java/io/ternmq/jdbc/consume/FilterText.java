@@ -31,7 +31,7 @@ final class FilterText {
     static Filter parse(String text) {
         if (text.startsWith(SQL)) {
             try {
-                SqlFilter unused = SqlFilter.compile(text.substring(SQL.length()));
+                var _ = SqlFilter.compile(text.substring(SQL.length()));
                 return Filter.sql(text.substring(SQL.length()));
             } catch (BadFilterException notSql) { // a tag can begin like an SQL filter
                 return Filter.tags(text);

@@ -262,7 +262,7 @@ final class GroupTopic {
         synchronized (this) {
             owned.put(part.id(), partition);
             order.onClaimed();
-            boolean unused = fair.refresh(owned.values(), context.time().nowMs());
+            var _ = fair.refresh(owned.values(), context.time().nowMs());
         }
         context.tail().add(partition);
         lanes.onChange(hasOffers);
@@ -502,7 +502,7 @@ final class GroupTopic {
             }
             if (!first.result().complete(messages)) { // the receive has timed out or was cancelled
                 messages.forEach(each -> {
-                    CompletableFuture<Void> unused = leases.release(each);
+                    var _ = leases.release(each);
                 });
             }
         }
@@ -716,7 +716,7 @@ final class GroupTopic {
      */
     synchronized Map<PartitionCursor, List<UnackedMessage>> windowsForLanes() {
         Map<PartitionCursor, List<UnackedMessage>> windows = new HashMap<>();
-        boolean unused = fair.refresh(owned.values(), context.time().nowMs());
+        var _ = fair.refresh(owned.values(), context.time().nowMs());
         if (lanes.hasOpenLanes()) {
             applyGate();
         }
@@ -748,7 +748,7 @@ final class GroupTopic {
 
     /** Makes the ledger of permits learn of new limits and claims, even if no consumer receives. */
     synchronized void reportLeases() {
-        boolean unused = fair.refresh(owned.values(), context.time().nowMs());
+        var _ = fair.refresh(owned.values(), context.time().nowMs());
         permits.requestReport();
     }
 

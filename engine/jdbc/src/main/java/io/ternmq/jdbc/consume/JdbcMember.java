@@ -132,7 +132,7 @@ final class JdbcMember implements GroupMember {
             CompletableFuture<List<LeasedMessage>> received =
                     Futures.of(() -> topic.receive(request, filter, ordering()));
             pending = received;
-            var unused = received.thenCompose(all -> withoutExpired(all, request.topic()))
+            var _ = received.thenCompose(all -> withoutExpired(all, request.topic()))
                     .thenCompose(live -> afterExpiries(live, request.attemptsMax()))
                     .whenComplete((messages, failure) -> {
                         if (failure != null) {

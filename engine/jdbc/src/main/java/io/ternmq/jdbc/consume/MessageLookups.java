@@ -120,7 +120,7 @@ final class MessageLookups {
     private void run(OwnedPartition partition, Lookup lookup) {
         running.add(partition.cursor);
         FetchRange confirmation = partition.confirmation();
-        CompletableFuture<Boolean> unused = context.reading()
+        CompletableFuture<Boolean> _ = context.reading()
                 .<Runnable>submit("looking up messages of '" + topic.topic() + "'", connection -> {
                     Runnable action = lookup.read(connection, confirmation.part());
                     // Last, so that it also detects a failover between the lookup's statements.

@@ -94,7 +94,7 @@ final class OrderChecks {
         int group = topic.group().id();
         int claimsBefore = claims;
         String fairHeader = context.topics().current(topic.group()).attributes().getOrDefault(FairPolicy.HEADER, "");
-        CompletableFuture<Boolean> unused = context.reading()
+        CompletableFuture<Boolean> _ = context.reading()
                 .submit(
                         "reading the progress in '" + topic.topic() + "'",
                         connection -> read(connection, group, fairHeader))

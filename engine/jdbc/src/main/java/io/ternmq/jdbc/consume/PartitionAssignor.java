@@ -112,7 +112,7 @@ final class PartitionAssignor {
     private void claimAgain() {
         consumed.values().forEach(each -> each.replaceGroup(each.group()));
         if (!closed) {
-            CompletableFuture<Boolean> unused = heartbeat();
+            var _ = heartbeat();
         }
     }
 
@@ -206,7 +206,7 @@ final class PartitionAssignor {
                 }
             }
         }
-        CompletableFuture<Boolean> unused = session.submit("leaving a group", connection -> {
+        CompletableFuture<Boolean> _ = session.submit("leaving a group", connection -> {
                     for (GroupTopic each : abandoned) {
                         releaseAll(connection, each);
                     }
@@ -336,7 +336,7 @@ final class PartitionAssignor {
         Set<String> groups = Set.copyOf(unsettled);
         unsettled.removeAll(groups);
         if (!groups.isEmpty()) {
-            CompletableFuture<Boolean> unused =
+            CompletableFuture<Boolean> _ =
                     session.submit("claiming partitions", connection -> rebalance(connection, groups));
         }
     }
@@ -346,7 +346,7 @@ final class PartitionAssignor {
             throws SQLException {
         topics.restoreIfEmptied(connection); // before any claim, which a later restoration would drop
         writeHeartbeat(connection);
-        boolean unused = refreshTopics.run(connection);
+        var _ = refreshTopics.run(connection);
         for (Processes.Registration each : joined()) {
             if (each.mode() != MemberOptions.Mode.LEASED && isWantedGroup.test(each.group())) {
                 topics.refreshGroup(connection, each.group());
@@ -535,7 +535,7 @@ final class PartitionAssignor {
     }
 
     private void releaseRevoked(GroupTopic groupTopic) {
-        CompletableFuture<Boolean> unused = session.submit("revoking partitions", connection -> {
+        CompletableFuture<Boolean> _ = session.submit("revoking partitions", connection -> {
                     long nowMs = context.time().nowMs();
                     boolean isLeft = false;
                     for (Map.Entry<Integer, Boolean> revoked :
@@ -575,7 +575,7 @@ final class PartitionAssignor {
 
     private void requestCheckpoint() {
         if (!isCheckpointPending.getAndSet(true)) {
-            CompletableFuture<Boolean> unused = checkpointAll().exceptionally(failure -> {
+            CompletableFuture<Boolean> _ = checkpointAll().exceptionally(failure -> {
                 isCheckpointPending.set(false);
                 LOG.warn("Failed to checkpoint consumer progress, retrying: {}", failure.toString());
                 return false;
@@ -673,7 +673,7 @@ final class PartitionAssignor {
             groupTopic.lost(each.part().id());
         }
         if (!diverged.isEmpty() && !closed) {
-            CompletableFuture<Boolean> unused = heartbeat();
+            var _ = heartbeat();
         }
     }
 

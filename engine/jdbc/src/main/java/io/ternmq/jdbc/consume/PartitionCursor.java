@@ -375,7 +375,7 @@ final class PartitionCursor {
 
         updateStatuses(nowMs);
         if (window.isFair()) {
-            boolean unused = admit(UNACKED_MAX, wanted, nowMs);
+            var _ = admit(UNACKED_MAX, wanted, nowMs);
         }
         List<Delivery> deliveries = new ArrayList<>();
         while (deliveries.size() < countMax && (perKeyMax != 0 || deliveries.isEmpty())) {

@@ -41,7 +41,7 @@ final class RegularReceives implements MemberReceives {
                 isInLane ? lane.receive(request, wanted, ordering) : topic.receive(request, wanted, ordering);
         if (!result.isDone()) {
             pending.put(result, isInLane);
-            var unused = result.whenComplete((messages, failure) -> pending.remove(result));
+            var _ = result.whenComplete((messages, failure) -> pending.remove(result));
             endIfMisdirected(result, isInLane);
         }
         return result;

@@ -50,7 +50,7 @@ record RetryMover(GroupTopic topic, GroupTopic.Context context) {
                 .toList();
         JdbcPartition part = partition.part();
         int group = topic.group().id();
-        var unused = context.reading()
+        var _ = context.reading()
                 .submitChange(
                         "moving retries of '" + topic.topic() + "'",
                         connection -> SqlTransaction.run(connection, open -> move(open, group, part, retries)))

@@ -104,7 +104,7 @@ record StoredLedger(Dialect dialect, ConsumeTime time) {
 
     /** Tells the others that these holders deliver no more, so that they need not wait for a timeout. */
     void retire(Connection connection, int group, Set<String> holders) throws SQLException {
-        var unused = new EntryRows(dialect)
+        var _ = new EntryRows(dialect)
                 .update(
                         connection,
                         Group.PERMITS_SPACE,

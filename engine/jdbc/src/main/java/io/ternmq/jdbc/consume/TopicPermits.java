@@ -167,7 +167,7 @@ final class TopicPermits {
 
     private void submit(PermitHolder from, StoredLedger.Exchange exchange) {
         isExchanging = true;
-        var unused = context.checkpointing()
+        var _ = context.checkpointing()
                 .submitChange("borrowing the permits of fair keys", connection -> store(connection, exchange))
                 .exceptionally(failure -> new StoredLedger.Outcome(
                         PermitGrant.rejected(

@@ -167,7 +167,7 @@ record OutboxOperations(
     public long cancelRejected() {
         return sum(topic -> {
             long count = tables.rejectedCount(topic);
-            long unused = admin().deadLetters(topic).purge();
+            var _ = admin().deadLetters(topic).purge();
             return count;
         });
     }

@@ -120,12 +120,11 @@ public final class OutboxRelay implements AutoCloseable {
             outage = null;
             LOG.info("The outbox is relayed again");
         }
-        if (result == PageReader.Result.OUTDATED) {
-            assignment = null;
-        } else if (result == PageReader.Result.IDLE) {
-            pacing.idle(nanoTime.getAsLong() - beganNanos);
-        } else if (result == PageReader.Result.CAUGHT_UP) {
-            pacing.caughtUp(nanoTime.getAsLong() - beganNanos);
+        switch (result) {
+            case OUTDATED -> assignment = null;
+            case IDLE -> pacing.idle(nanoTime.getAsLong() - beganNanos);
+            case CAUGHT_UP -> pacing.caughtUp(nanoTime.getAsLong() - beganNanos);
+            default -> {}
         }
         return result != PageReader.Result.IDLE;
     }
@@ -156,7 +155,7 @@ public final class OutboxRelay implements AutoCloseable {
 
     private void logIn() {
         String destination = login.get();
-        SenderList unused = pages.call(connection -> store.senders(connection, destination));
+        SenderList _ = pages.call(connection -> store.senders(connection, destination));
         loginDueNanos = nanoTime.getAsLong() + LOGIN_EVERY.toNanos();
     }
 
@@ -176,7 +175,7 @@ public final class OutboxRelay implements AutoCloseable {
         pages.forgetWaitingTopics();
         try {
             pages.settle();
-            List<String> unused = pages.call(connection -> leases.renew(connection, Map.of()));
+            List<String> _ = pages.call(connection -> leases.renew(connection, Map.of()));
         } catch (TernMQException e) {
             LOG.debug("The outbox's leases are left to expire: {}", e.toString());
         }

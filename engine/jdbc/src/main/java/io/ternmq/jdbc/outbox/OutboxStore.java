@@ -28,7 +28,7 @@ public final class OutboxStore {
         this.settings = settings;
         this.user = user;
         this.topic = settings.name();
-        SenderList unused = query(connection -> senders(connection, ""));
+        SenderList _ = query(connection -> senders(connection, ""));
     }
 
     /** Returns the topic into which this instance sends. */

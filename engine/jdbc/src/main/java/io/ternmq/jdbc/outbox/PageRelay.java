@@ -136,7 +136,7 @@ final class PageRelay {
     /** Drops the page that was read ahead, and waits for the deletions. Call before another relay may take over. */
     void settle() {
         ahead = null;
-        boolean unused = relayed.awaitDeletion();
+        var _ = relayed.awaitDeletion();
     }
 
     /** Returns false if the page has only relayed messages, whose rows are still locked. */

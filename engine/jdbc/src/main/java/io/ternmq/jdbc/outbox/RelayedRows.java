@@ -115,7 +115,7 @@ final class RelayedRows {
                 "relaying the outbox", connection -> delete(connection, keys, deadLetters, isInKeyOrder)));
         deletions.add(new Deletion(keys, messages, isComplete));
         while (deletions.size() > 1 && (deletions.getFirst().isComplete().isDone() || deletingCount() > DELETING_MAX)) {
-            boolean unused = awaitOldest();
+            var _ = awaitOldest();
         }
     }
 

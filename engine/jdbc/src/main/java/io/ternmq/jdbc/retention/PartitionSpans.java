@@ -104,8 +104,7 @@ final class PartitionSpans {
             condition.append(" AND NOT EXISTS (SELECT 1 FROM " + Dialect.logTable(newest + later) + " WHERE part = "
                     + row.part().id() + ")");
         }
-        boolean unused =
-                replace(connection, row, List.of(new Span(newest, row.part().begin())), condition.toString());
+        var _ = replace(connection, row, List.of(new Span(newest, row.part().begin())), condition.toString());
     }
 
     long newestLog(Connection connection) throws SQLException {

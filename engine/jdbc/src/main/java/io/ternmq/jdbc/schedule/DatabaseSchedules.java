@@ -107,7 +107,7 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
     /** Takes or renews the lease if there are schedules, and notices the changes of other processes. Does not block. */
     public void poll() {
         if (!isEmpty()) {
-            CompletableFuture<Boolean> unused = session.submit("polling the schedules", this::poll)
+            CompletableFuture<Boolean> _ = session.submit("polling the schedules", this::poll)
                     .exceptionally(failure -> {
                         LOG.debug("Failed to poll the schedules: {}", failure.toString());
                         return false;

@@ -58,7 +58,7 @@ public record InitialRows(Dialect dialect) {
 
     private boolean exists(Connection connection, String table) throws SQLException {
         try {
-            var unused = dialect.number(connection, "SELECT 1 FROM " + table + " LIMIT 1");
+            var _ = dialect.number(connection, "SELECT 1 FROM " + table + " LIMIT 1");
             return true;
         } catch (SQLException e) {
             if (SqlFailures.isMissingTable(e)) {
@@ -76,7 +76,7 @@ public record InitialRows(Dialect dialect) {
     private void restore(Connection connection, int version) throws SQLException {
         LOG.warn("The tables '{}…' were emptied; inserting their initial rows again", dialect.sql(Dialect.PREFIX));
         try {
-            boolean unused = skipIds(connection, 0);
+            var _ = skipIds(connection, 0);
             dialect.insertIfAbsent(
                     connection, "INSERT INTO tern_chore (name, until) VALUES ('move', 0), ('keep', 0), ('schema', 0)");
             if (dialect.number(connection, "SELECT number FROM tern_logs LIMIT 1")
@@ -113,7 +113,7 @@ public record InitialRows(Dialect dialect) {
         long id = Math.max(nowMs % FIRST_ID_MAX, knownMax) + 1;
         for (Map.Entry<String, String> table : PLACEHOLDERS.entrySet()) {
             if (dialect.isMySql()) {
-                boolean unused = SqlTransaction.run(
+                boolean _ = SqlTransaction.run(
                         connection,
                         open -> dialect.insertIfAbsent(
                                         open, "INSERT INTO " + table.getKey() + ' ' + table.getValue(), id)
@@ -128,7 +128,7 @@ public record InitialRows(Dialect dialect) {
     private boolean skipSequence(Connection connection, String table, long id) throws SQLException {
         String select = "SELECT setval(s, ?) FROM pg_get_serial_sequence('" + table + "', 'id') s WHERE nextval(s) < ?";
         try {
-            var unused = dialect.number(connection, select, id, id);
+            var _ = dialect.number(connection, select, id, id);
             return true;
         } catch (SQLException e) {
             if (SqlFailures.isForbidden(e)) {

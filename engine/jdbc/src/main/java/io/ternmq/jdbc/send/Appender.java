@@ -23,6 +23,7 @@ import io.ternmq.jdbc.topic.JdbcTopics;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -177,7 +178,7 @@ public final class Appender {
 
     private @Nullable JdbcPartition partOf(PendingSend send) {
         try {
-            TopicSize unused = topics.size(send.partition(), send.routeSize());
+            var _ = topics.size(send.partition(), send.routeSize());
             return topics.part(send.partition());
         } catch (InvalidRequestException | StaleRouteException e) {
             send.placed().completeExceptionally(e);
@@ -236,7 +237,7 @@ public final class Appender {
         }
         List<PendingSend> moved = new ArrayList<>();
         byCall.values().forEach(each -> moved.addAll(store(number, each, 0)));
-        return moved;
+        return Collections.unmodifiableList(moved);
     }
 
     private List<PendingSend> placed(List<PendingSend> batch, Map<Integer, AppendPosition> firsts) {

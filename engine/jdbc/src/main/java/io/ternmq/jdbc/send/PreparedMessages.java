@@ -137,7 +137,7 @@ public final class PreparedMessages {
      * @param checker returns the outcome of the local transaction
      */
     public void check(Session session, Session background, String group, Function<StoredMessage, Decision> checker) {
-        CompletableFuture<Boolean> unused = session.submit(
+        CompletableFuture<Boolean> _ = session.submit(
                         "listing pending transactional messages", connection -> claimChecks(connection, group))
                 .thenApply(checks -> {
                     checks.forEach(each -> background.execute(() -> check(each, checker)));
@@ -154,8 +154,7 @@ public final class PreparedMessages {
         StoredMessage message = check.row().message(part, 1, 0);
         Decision decision = checker.apply(message);
         if (decision != Decision.UNKNOWN) {
-            CompletableFuture<Boolean> unused =
-                    decide(check.partition(), check.row().pos(), check.row().id(), decision);
+            var _ = decide(check.partition(), check.row().pos(), check.row().id(), decision);
         } else if (check.checkCount() + 1 == OVERDUE_CHECKS) {
             LOG.error(
                     "The transaction outcome of message {} is unknown after {} checks; it stays pending, with the id {}",

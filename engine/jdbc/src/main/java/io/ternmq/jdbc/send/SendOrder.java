@@ -193,7 +193,7 @@ public final class SendOrder {
 
     /** Holds the mover's lock, because a mover skips locked rows. Does nothing while another process has that lock. */
     private void advance(Connection connection, Scope scope, long fromSeq, long toSeq, long dueMs) throws SQLException {
-        int unused = SqlTransaction.run(connection, open -> {
+        int _ = SqlTransaction.run(connection, open -> {
             String lock = "SELECT 1 FROM tern_chore WHERE name = 'move' FOR UPDATE SKIP LOCKED";
             List<Long> seqs = dialect.number(open, lock).isPresent()
                     ? immediateSeqs(open, scope, fromSeq, toSeq, dueMs, ADVANCED_ROWS_MAX)

@@ -146,7 +146,7 @@ public final class SentRows {
     void endAbandoned(Connection connection, List<SentId> requests) throws SQLException {
         for (SentId request : requests) {
             failIfHeld(connection, request);
-            var unused = add(connection, request, JobOutcome.SKIPPED.code(), -1);
+            var _ = add(connection, request, JobOutcome.SKIPPED.code(), -1);
         }
     }
 

@@ -171,7 +171,7 @@ public final class WaitingMessages {
             }
             seqs.add(seq.get());
         }
-        return seqs;
+        return Collections.unmodifiableList(seqs);
     }
 
     private BulkRows<Row> bulk(List<Row> rows) {

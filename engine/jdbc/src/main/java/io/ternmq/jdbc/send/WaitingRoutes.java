@@ -13,6 +13,7 @@ import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -90,7 +91,7 @@ record WaitingRoutes(Dialect dialect) {
             dialect.update(connection, "DELETE FROM tern_waiting WHERE seq = ?", row.seq);
             hasCopied = true;
         }
-        return cancelling;
+        return Collections.unmodifiableSet(cancelling);
     }
 
     private String lockedProps(Connection connection, long seq) throws SQLException {

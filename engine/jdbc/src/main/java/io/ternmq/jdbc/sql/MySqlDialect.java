@@ -262,7 +262,7 @@ public abstract sealed class MySqlDialect implements Dialect permits MySqlProced
             statement.execute("SET SESSION lock_wait_timeout = 1");
             try {
                 // No proxy switches servers within a transaction, and only the TRUNCATE ends this one.
-                boolean unused = SqlTransaction.run(
+                boolean _ = SqlTransaction.run(
                         connection,
                         open -> number(open, "SELECT 1 FROM DUAL WHERE " + condition)
                                         .isPresent()

@@ -153,7 +153,7 @@ final class MySqlProcedures extends MySqlDialect {
         if (takesBatches == null) {
             takesBatches = false;
             try {
-                int[] unused = driver.executeTogether(Collections.nCopies(ConnectorJ.BATCH_STATEMENTS_MIN, "DO 0"));
+                var _ = driver.executeTogether(Collections.nCopies(ConnectorJ.BATCH_STATEMENTS_MIN, "DO 0"));
                 takesBatches = true;
             } catch (SQLException e) {
                 LOG.info("Due messages are moved one by one, because a batch of statements failed: {}", e.toString());

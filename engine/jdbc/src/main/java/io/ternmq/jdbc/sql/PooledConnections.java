@@ -67,7 +67,7 @@ public final class PooledConnections implements SessionConnections, AutoCloseabl
         this.source = source;
         this.nanoTime = nanoTime;
         long periodMs = EXTRA_LOAN.toMillis();
-        Future<?> unused = threads.scheduleWithFixedDelay(this::maintain, periodMs, periodMs, TimeUnit.MILLISECONDS);
+        Future<?> _ = threads.scheduleWithFixedDelay(this::maintain, periodMs, periodMs, TimeUnit.MILLISECONDS);
     }
 
     @Override

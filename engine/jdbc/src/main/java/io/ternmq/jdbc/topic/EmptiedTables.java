@@ -92,7 +92,7 @@ final class EmptiedTables {
     private void restore(Connection connection, JdbcTopic topic, boolean keepsIds) throws SQLException {
         String insert = "INSERT INTO tern_topic (id, name, partitions) VALUES (?, ?, ?)";
         if (!(keepsIds && dialect.insertIfAbsent(connection, insert, topic.id(), topic.name(), topic.writable()))) {
-            boolean unused = topics.insertTopic(connection, topic.name(), topic.writable());
+            var _ = topics.insertTopic(connection, topic.name(), topic.writable());
         }
         for (int id : ids(connection, "SELECT id FROM tern_topic WHERE name = ?", topic.name())) {
             String selectParts = "SELECT id FROM tern_part WHERE topic = ? ORDER BY no";

@@ -174,7 +174,7 @@ public final class JdbcTopics {
             if (isLimited) {
                 CatalogLimit.PARTITIONS.requireCapacity(connection, dialect, count);
             }
-            boolean unused = insertTopic(connection, name, count);
+            var _ = insertTopic(connection, name, count);
             insertStoredPartitions(connection, name);
             return loadCreated(connection, name);
         });
@@ -216,7 +216,7 @@ public final class JdbcTopics {
         var isOwn = new AtomicBoolean();
         return session.submit("creating topic '" + name + "'", connection -> {
             if (!isOwn.get()) {
-                var unused = topicAttributes.checked(Map.of(), attributes);
+                var _ = topicAttributes.checked(Map.of(), attributes);
                 CatalogLimit.PARTITIONS.requireCapacity(connection, dialect, count);
                 isOwn.set(true); // if the response is lost, the retry must finish the topic, not reject it
                 isOwn.set(insertTopic(connection, name, count));
@@ -259,7 +259,7 @@ public final class JdbcTopics {
         if (existing == null || existing.parts().size() < count) {
             int added = existing == null ? count : count - existing.parts().size();
             CatalogLimit.PARTITIONS.requireCapacity(connection, dialect, added);
-            boolean unused = insertTopic(connection, name, count);
+            var _ = insertTopic(connection, name, count);
             insertPartitions(connection, name, count);
         }
         JdbcTopic topic = loadCreated(connection, name);

@@ -81,7 +81,7 @@ public final class StoredAttributes {
                 differing.put(name, plain);
             }
         });
-        Map<String, String> unused = merged(current, differing);
+        var _ = merged(current, differing);
         return differing;
     }
 

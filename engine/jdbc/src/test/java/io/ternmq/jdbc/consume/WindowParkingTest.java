@@ -304,7 +304,7 @@ class WindowParkingTest {
                 cursor.release(cursor.unacked(each.row().pos()), nowMs + leaseMs, each.attempt());
             }
         }
-        boolean unused = cursor.isFull() && cursor.parkIfStalled(nowMs);
+        var _ = cursor.isFull() && cursor.parkIfStalled(nowMs);
     }
 
     private void checkpoint() {

@@ -156,7 +156,7 @@ public final class DatabaseServer implements AutoCloseable {
      */
     public static DatabaseServer shared(DatabaseKind kind) {
         // One lock per kind, so that MySQL's slow start does not block the tests of other databases.
-        AtomicReference<DatabaseServer> server = SHARED.computeIfAbsent(kind, unused -> new AtomicReference<>());
+        AtomicReference<DatabaseServer> server = SHARED.computeIfAbsent(kind, _ -> new AtomicReference<>());
         synchronized (server) {
             if (server.get() == null) {
                 server.set(own(kind));

@@ -70,7 +70,7 @@ record AdminCalls(Supplier<ServerAdmin> admins) {
 
             @Override
             public T next() {
-                boolean unused = hasNext();
+                var _ = hasNext();
                 return page.next();
             }
         };

@@ -230,18 +230,18 @@ public final class TranslatedAdmin implements Admin {
 
     @Override
     public void pauseGroup(String name) {
-        var unused = calls.change(admin -> admin.groups().pause(name, null));
+        var _ = calls.change(admin -> admin.groups().pause(name, null));
     }
 
     @Override
     public void pauseGroup(String name, Duration duration) {
         long durationMs = TimeUnit.MILLISECONDS.convert(duration);
-        var unused = calls.change(admin -> admin.groups().pause(name, durationMs));
+        var _ = calls.change(admin -> admin.groups().pause(name, durationMs));
     }
 
     @Override
     public void resumeGroup(String name) {
-        var unused = calls.change(admin -> admin.groups().resume(name));
+        var _ = calls.change(admin -> admin.groups().resume(name));
     }
 
     @Override
@@ -291,7 +291,7 @@ public final class TranslatedAdmin implements Admin {
 
     @Override
     public void skip(String group, Partition partition, long offset) {
-        var unused = calls.change(admin -> {
+        var _ = calls.change(admin -> {
             admin.shard(partition.broker()).offsets().skip(group, partition.topic(), partition.id(), offset);
             return true;
         });
@@ -325,7 +325,7 @@ public final class TranslatedAdmin implements Admin {
         if (protocol != null) {
             Awaiting.get(protocol.reset(group, topic, time));
         } else {
-            var unused = calls.changeInSteps(admin -> admin.offsets()
+            var _ = calls.changeInSteps(admin -> admin.offsets()
                     .forceReset(
                             TranslatedSettings.getOrCreate(admin.groups(), group)
                                     .name(),

@@ -101,14 +101,14 @@ record TranslatedDeadLetters(AdminCalls calls, Converters converters, String gro
     public void retry(String id, UnaryOperator<Message> edit) {
         DeadLetter letter = get(id);
         MessageAdmin.Edit changes = changes(letter.message(), edit);
-        var unused = calls.change(admin -> admin.deadLetters().retry(group, letter.handle(), changes));
+        var _ = calls.change(admin -> admin.deadLetters().retry(group, letter.handle(), changes));
     }
 
     @Override
     public void redrive(String id, UnaryOperator<Message> edit) {
         DeadLetter letter = get(id);
         MessageAdmin.Edit changes = changes(letter.message(), edit);
-        var unused = calls.change(admin -> admin.deadLetters().redrive(group, letter.handle(), changes));
+        var _ = calls.change(admin -> admin.deadLetters().redrive(group, letter.handle(), changes));
     }
 
     private DeadLetter get(String id) {

@@ -216,7 +216,7 @@ public final class ConsumerRegistry {
                 ? Futures.all(readings.stream().map(TopicReading::refresh))
                 : CompletableFuture.allOf();
         plan.options().membership().ifPresent(listener -> {
-            var unused = rebalanced.whenComplete(
+            var _ = rebalanced.whenComplete(
                     (nothing, failure) -> listener.changed(member.members(), assigned(readings)));
         });
     }

@@ -72,7 +72,7 @@ final class EngineReceiver implements Receiver, OpenReceivers.Entry {
             return CompletableFuture.failedFuture(e);
         }
         CompletableFuture<List<Lease>> result = receiving.thenApplyAsync(this::toLeases, engine.callbacks());
-        CompletableFuture<List<Lease>> unused = result.whenComplete((leases, failure) -> {
+        CompletableFuture<List<Lease>> _ = result.whenComplete((leases, failure) -> {
             if (failure != null) {
                 cancel(receiving); // the caller no longer wants the result
             }
@@ -94,8 +94,7 @@ final class EngineReceiver implements Receiver, OpenReceivers.Entry {
         CompletableFuture<List<LeasedMessage>> receiving = new CompletableFuture<>();
         receive(new GroupMember.LeaseRequest(topic, countMax, invisible, wait), receiving);
         open.add(receiving);
-        CompletableFuture<List<LeasedMessage>> unused =
-                receiving.whenComplete((leases, failure) -> open.remove(receiving));
+        CompletableFuture<List<LeasedMessage>> _ = receiving.whenComplete((leases, failure) -> open.remove(receiving));
         if (closed) {
             cancel(receiving);
         }
@@ -118,7 +117,7 @@ final class EngineReceiver implements Receiver, OpenReceivers.Entry {
     }
 
     private void release(LeasedMessage lease) {
-        CompletableFuture<Void> unused = member.release(lease);
+        var _ = member.release(lease);
     }
 
     /** Cancels a receive and releases any messages it has already leased. */

@@ -106,7 +106,7 @@ final class EngineSubscription implements Subscription {
     public boolean close(Duration timeout) {
         CompletableFuture<Boolean> ending = beginShutdown(timeout);
         if (invoker.isInHandler()) { // a handler cannot wait for itself
-            CompletableFuture<Boolean> unused = ending.thenApply(this::finishLeaving);
+            CompletableFuture<Boolean> _ = ending.thenApply(this::finishLeaving);
             return false;
         }
         return leave(ending);

@@ -62,7 +62,7 @@ record HandlerTimeout(Engine.Scheduler scheduler, Duration timeout) {
         synchronized boolean end() {
             hasEnded = true;
             if (isLate) {
-                boolean unused = Thread.interrupted();
+                var _ = Thread.interrupted();
             }
             return isLate;
         }

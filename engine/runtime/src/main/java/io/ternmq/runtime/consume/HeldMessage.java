@@ -127,7 +127,7 @@ final class HeldMessage implements GroupMember.AckListener {
                     return old;
                 });
         renewing = renewal;
-        CompletableFuture<Void> unused = renewal.thenAccept(this::renewed);
+        CompletableFuture<Void> _ = renewal.thenAccept(this::renewed);
     }
 
     /** Notes that the handler has timed out. That ends the renewals, unless the lease is to be kept. */

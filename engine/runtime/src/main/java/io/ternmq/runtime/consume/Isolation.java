@@ -105,6 +105,7 @@ final class Isolation {
         return turn != null;
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     boolean mayReceive(Participant participant) {
         Turn current = turn;
         return current == null || (current.owner == participant && current.phase == Phase.RECEIVING);
@@ -175,7 +176,7 @@ final class Isolation {
             current.pendingReleases++;
             current.needsQuiescing = true;
         }
-        var unused = message.releaseAndReport().thenRun(() -> {
+        var _ = message.releaseAndReport().thenRun(() -> {
             synchronized (this) {
                 current.pendingReleases--;
             }
@@ -220,7 +221,7 @@ final class Isolation {
     }
 
     private void quiesce(Turn current) {
-        var unused = Futures.all(participants.stream().map(each -> Futures.of(each::quiesce)))
+        var _ = Futures.all(participants.stream().map(each -> Futures.of(each::quiesce)))
                 .whenComplete((nothing, failure) -> {
                     synchronized (this) {
                         current.isQuiescing = false;
@@ -229,6 +230,7 @@ final class Isolation {
                 });
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     void onStopping(Participant participant) {
         Turn current = turn;
         if (current != null && current.owner == participant) {

@@ -42,7 +42,6 @@ final class MemberCheck {
             next = null;
             lastNanos = engine.nanoTime();
         }
-        var unused =
-                Futures.of(member::refreshMembers).whenComplete((nothing, failure) -> result.complete(failure == null));
+        var _ = Futures.of(member::refreshMembers).whenComplete((nothing, failure) -> result.complete(failure == null));
     }
 }

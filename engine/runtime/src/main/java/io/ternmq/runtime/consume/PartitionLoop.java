@@ -149,12 +149,12 @@ final class PartitionLoop {
         Filter filter = share.isContested() ? Filter.all() : topic.filter();
         int count = plan.concurrency() * topic.countMax();
         reading = engine.read(new ReadRequest(plan.group(), partition, offset, filter, count, WAIT, history));
-        CompletableFuture<ReadResponse> unused = reading.whenComplete(this::onResponse);
+        CompletableFuture<ReadResponse> _ = reading.whenComplete(this::onResponse);
     }
 
     /** Commits the way up to the awaited message, which is the other member's signal, and looks for its commit. */
     private void pollTurn() {
-        var unused = engine.committed(plan.group(), partition)
+        var _ = engine.committed(plan.group(), partition)
                 .thenCompose(found -> {
                     onCommitted(found.orElse(0));
                     return positions.commit();
@@ -243,7 +243,7 @@ final class PartitionLoop {
         } else if (!isCheckingMembers) {
             CompletableFuture<Boolean> refreshed = check.refreshed();
             isCheckingMembers = true;
-            var unused = refreshed.thenAccept(isFresh -> onMembersChecked(isFresh, reached, epoch));
+            var _ = refreshed.thenAccept(isFresh -> onMembersChecked(isFresh, reached, epoch));
         }
     }
 

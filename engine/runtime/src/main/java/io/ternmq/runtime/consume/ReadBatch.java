@@ -154,7 +154,7 @@ final class ReadBatch {
     }
 
     private void sendBack(int index, Supplier<CompletableFuture<Void>> sendingBack) {
-        CompletableFuture<Void> unused = Futures.of(sendingBack).whenComplete((nothing, failure) -> {
+        CompletableFuture<Void> _ = Futures.of(sendingBack).whenComplete((nothing, failure) -> {
             if (failure == null) {
                 done(index, index + 1);
             } else {

@@ -234,7 +234,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
                 topic.topic(), count, leaseTime, wait, plan.retry().attempts(), perKeyMax()));
         receives.add(open);
         receiveAtCount = Math.max(0, dueAtCount());
-        CompletableFuture<List<LeasedMessage>> unused =
+        CompletableFuture<List<LeasedMessage>> _ =
                 open.whenComplete((leases, failure) -> onReceived(open, count, leases, failure));
     }
 
@@ -533,7 +533,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
                 if (messages.get(0).batch().isOrdered() || budget.isFair()) { // both need the time that a message takes
                     handleRun(messages, counted);
                 } else {
-                    int unused = handlers.handle(messages);
+                    var _ = handlers.handle(messages);
                 }
             } finally {
                 ended.run();

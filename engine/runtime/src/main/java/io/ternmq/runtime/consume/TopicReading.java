@@ -195,7 +195,7 @@ final class TopicReading implements TopicConsumption {
                 stopLoop(partition, loop, () -> commit(partition, offset));
                 PartitionLoop next = loop(partition);
                 loops.put(partition, next);
-                CompletableFuture<Void> unused = startAfterPrevious(partition, next);
+                var _ = startAfterPrevious(partition, next);
             }
         });
     }
@@ -283,7 +283,7 @@ final class TopicReading implements TopicConsumption {
     }
 
     private void runRefresh() {
-        CompletableFuture<Void> unused = refresh();
+        var _ = refresh();
     }
 
     private synchronized void scheduleCommit() {
@@ -294,7 +294,7 @@ final class TopicReading implements TopicConsumption {
 
     private void commit() {
         try {
-            CompletableFuture<Void> unused = options.positions().commit().whenComplete((nothing, failure) -> {
+            CompletableFuture<Void> _ = options.positions().commit().whenComplete((nothing, failure) -> {
                 if (failure == null) {
                     commitOutage.recovered();
                 } else {

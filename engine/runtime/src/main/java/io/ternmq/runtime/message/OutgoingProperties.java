@@ -81,7 +81,7 @@ public final class OutgoingProperties {
         if (ReservedProperties.contains(name)) {
             throw new InvalidRequestException("property: '" + name + "' (expected: a name that is not reserved)");
         }
-        String unused = checked("property '" + checked("property", name, any -> false) + "'", value, isStored);
+        String _ = checked("property '" + checked("property", name, any -> false) + "'", value, isStored);
     }
 
     /** Rejects the characters that separate properties in the log. */

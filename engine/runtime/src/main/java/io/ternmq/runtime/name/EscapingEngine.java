@@ -72,7 +72,7 @@ public final class EscapingEngine implements Engine {
     /** Like {@code thenApply}, but does not wrap a failure. */
     static <T, R> CompletableFuture<R> map(CompletableFuture<T> source, Function<T, R> convert) {
         CompletableFuture<R> result = new CompletableFuture<>();
-        var unused = source.whenComplete((value, failure) -> {
+        var _ = source.whenComplete((value, failure) -> {
             if (failure == null) {
                 result.complete(convert.apply(value));
             } else {
@@ -278,7 +278,7 @@ public final class EscapingEngine implements Engine {
                         response.messages().stream().map(spelling::shown).toList(),
                         response.nextOffset(),
                         response.history()));
-        var unused = shown.whenComplete((response, failure) -> read.cancel(false)); // propagates a cancellation
+        var _ = shown.whenComplete((response, failure) -> read.cancel(false)); // propagates a cancellation
         return shown;
     }
 

@@ -215,7 +215,7 @@ final class EngineReader implements Reader, OpenReceivers.Entry {
             while (messages.isEmpty() && !timeout.isDone() && !closing.isDone()) {
                 List<CompletableFuture<?>> first = new ArrayList<>(List.of(timeout, closing));
                 active.forEach(partition -> first.add(longPoll(partition, countMax, wait)));
-                Object unused = Awaiting.get(
+                Object _ = Awaiting.get(
                         CompletableFuture.anyOf(first.toArray(CompletableFuture<?>[]::new)), wait.plus(GRACE));
                 for (Partition partition : active) {
                     collectIfDone(partition, countMax, messages);

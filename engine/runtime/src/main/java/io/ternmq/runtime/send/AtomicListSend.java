@@ -105,7 +105,7 @@ final class AtomicListSend implements Dispatch<Optional<List<SendReceipt>>> {
                 ? CompletableFuture.completedFuture(Optional.empty())
                 : Futures.of(() -> send(writable)).exceptionallyCompose(this::splitIfTooLarge);
         boolean isKnownNow = sent.isDone();
-        var unused = sent.whenComplete((receipts, failure) -> {
+        var _ = sent.whenComplete((receipts, failure) -> {
             if (failure == null && receipts.isEmpty() && onSplit != null) {
                 if (!isKnownNow) { // later sends may be in flight, so the sequences must decide as for a retry
                     mustSplit = true;

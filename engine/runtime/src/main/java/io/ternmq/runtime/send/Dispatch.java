@@ -38,7 +38,7 @@ public interface Dispatch<T> {
     /** @param operation takes the partition and the route size */
     static <T> Dispatch<T> of(BiFunction<Partition, Integer, CompletableFuture<T>> operation) {
         return (partition, routeSize, listener) -> {
-            var unused = operation.apply(partition, routeSize).whenComplete(listener::onComplete);
+            var _ = operation.apply(partition, routeSize).whenComplete(listener::onComplete);
         };
     }
 }

@@ -163,7 +163,7 @@ public final class EngineProducer implements Producer {
     public CompletableFuture<RawSendResult> sendAlone(OutgoingMessage out) {
         Dispatch<RawSendResult> dispatch = out.message().isDelayed()
                 ? cancellable(out, (partition, message, routeSize, listener) -> {
-                    var unused = engine.sendAlone(partition, message.routedAmong(routeSize))
+                    var _ = engine.sendAlone(partition, message.routedAmong(routeSize))
                             .whenComplete(listener::onComplete);
                 })
                 : Dispatch.of((partition, routeSize) -> engine.sendAlone(partition, out.routedAmong(routeSize)));
@@ -222,7 +222,7 @@ public final class EngineProducer implements Producer {
     public void sendOneWay(Message message) {
         OutgoingMessage out = messagePreparer.of(message, plan);
         if (resource != null) { // send synchronously: a failure must reach the transaction's owner
-            SendReceipt unused = sendInTransaction(out, resource);
+            var _ = sendInTransaction(out, resource);
             return;
         }
         if ((out.job() != null || plan.selector().isBound(out.message()))

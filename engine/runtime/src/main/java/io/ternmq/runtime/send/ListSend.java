@@ -61,7 +61,7 @@ final class ListSend implements SendGate.PendingRoute {
 
     CompletableFuture<List<SendReceipt>> start() {
         var result = new CompletableFuture<List<SendReceipt>>();
-        var unused = Futures.of(this::startWholeOrParts).whenComplete((stored, failure) -> {
+        var _ = Futures.of(this::startWholeOrParts).whenComplete((stored, failure) -> {
             if (failure == null) {
                 result.complete(stored);
             } else {
@@ -95,7 +95,7 @@ final class ListSend implements SendGate.PendingRoute {
     List<SendReceipt> startAndWait(Duration timeout) {
         List<ListPart> parts = ListPart.split(messages, plan.selector());
         if (parts.size() == 1) {
-            boolean unused = attempts(parts.get(0)).startAndWait(timeout);
+            var _ = attempts(parts.get(0)).startAndWait(timeout);
         } else {
             Optional<List<SendReceipt>> atomic = new AtomicListSend(gate, plan, messages, parts).sendAndWait(timeout);
             if (atomic.isPresent()) {
@@ -122,7 +122,7 @@ final class ListSend implements SendGate.PendingRoute {
             Thread.currentThread().interrupt();
             throw new OutcomeUnknownException("interrupted while waiting for the response", e);
         }
-        boolean unused = Awaiting.get(stored);
+        var _ = Awaiting.get(stored);
     }
 
     private CompletableFuture<Boolean> startParts(List<ListPart> parts, @Nullable Executor caller) {
@@ -208,12 +208,11 @@ final class ListSend implements SendGate.PendingRoute {
         Collections.sort(indexes);
         List<OutgoingMessage> batch =
                 OutgoingMessage.routedAmong(indexes.stream().map(messages::get).toList(), target.routeSize);
-        var unused = Futures.of(() -> gate.engine().send(target.partition, batch))
-                .whenComplete((stored, failure) -> {
-                    for (int i = 0; failure == null && i < indexes.size(); i++) {
-                        receipts[indexes.get(i)] = stored.get(i);
-                    }
-                    attempts.forEach(attempt -> attempt.listener.onComplete(failure == null, failure));
-                });
+        var _ = Futures.of(() -> gate.engine().send(target.partition, batch)).whenComplete((stored, failure) -> {
+            for (int i = 0; failure == null && i < indexes.size(); i++) {
+                receipts[indexes.get(i)] = stored.get(i);
+            }
+            attempts.forEach(attempt -> attempt.listener.onComplete(failure == null, failure));
+        });
     }
 }

@@ -152,7 +152,7 @@ final class ListTurn implements Turn {
         }
         if (oldest.size() != writable.size()) {
             for (Place place : places) {
-                List<Partition> unused = place.route(oldest);
+                var _ = place.route(oldest);
             }
         }
         return oldest;

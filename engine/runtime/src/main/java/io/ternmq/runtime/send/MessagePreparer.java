@@ -93,7 +93,7 @@ public final class MessagePreparer {
 
     /** @throws IllegalArgumentException if no job can have this key */
     OutgoingMessage cancellation(String topic, String jobKey) {
-        Message unused = Message.to(topic).replacing(jobKey);
+        var _ = Message.to(topic).replacing(jobKey);
         return OutgoingMessage.cancellation(topic, new JobRequest(JobRequest.Action.CANCEL, jobKey, 0, ids.next()));
     }
 }

@@ -62,6 +62,7 @@ public final class OpenTransactions {
         return work;
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     public static void endAll(Engine engine) {
         OPEN.values().removeIf(entry -> entry.engine == engine);
     }

@@ -215,7 +215,7 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
         steps = caller;
         usesCallbacks = false;
 
-        CompletableFuture<T> unused = start();
+        var _ = start();
         try {
             while (!result.isDone()) {
                 if (!caller.runNext(timeout.toNanos() - elapsedNanos())) {
@@ -251,7 +251,7 @@ public final class SendAttempts<T> implements SendListener<T>, Runnable, SendGat
         if (writable.isDone() && !writable.isCompletedExceptionally()) {
             sendToOneOf(writable.join());
         } else {
-            CompletableFuture<List<Partition>> unused = writable.whenComplete((partitions, cause) -> {
+            CompletableFuture<List<Partition>> _ = writable.whenComplete((partitions, cause) -> {
                 if (cause == null) {
                     sendToOneOf(partitions);
                 } else {

@@ -109,14 +109,14 @@ public final class SendGate {
     private void await(String topic, Consumer<CompletableFuture<List<Partition>>> send) {
         if (enqueue(topic, send)) {
             CompletableFuture<List<Partition>> writable = engine.writable(topic);
-            CompletableFuture<List<Partition>> unused =
+            CompletableFuture<List<Partition>> _ =
                     writable.whenComplete((partitions, failure) -> drain(topic, writable));
         }
     }
 
     /** Starts a send once the earlier sends with its key allow it. */
     void startInOrder(Message message, SendAttempts<?> send) {
-        KeySequence.Place unused = withSequence(message, sequence -> sequence.add(send));
+        KeySequence.Place _ = withSequence(message, sequence -> sequence.add(send));
     }
 
     KeySequence sequence(Message message) {

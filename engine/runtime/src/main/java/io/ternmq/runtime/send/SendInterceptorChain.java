@@ -65,7 +65,7 @@ final class SendInterceptorChain {
             CompletableFuture<T> sent, List<OutgoingMessage> messages, Receipts<T> receipts, Executor executor) {
         if (!interceptors.isEmpty()) {
             Executor target = sent.isDone() ? Runnable::run : executor;
-            CompletableFuture<T> unused = sent.whenCompleteAsync(
+            CompletableFuture<T> _ = sent.whenCompleteAsync(
                     (result, failure) -> onComplete(messages, result, failure, receipts), target);
         }
     }

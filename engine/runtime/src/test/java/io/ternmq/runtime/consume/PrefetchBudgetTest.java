@@ -140,7 +140,7 @@ class PrefetchBudgetTest {
 
     private void handle(int count, long ms) {
         budget.add(count, 0);
-        int unused = budget.remove(count);
+        var _ = budget.remove(count);
         nowNs += TimeUnit.MILLISECONDS.toNanos(ms);
     }
 

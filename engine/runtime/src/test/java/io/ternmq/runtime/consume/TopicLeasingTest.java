@@ -113,7 +113,7 @@ class TopicLeasingTest {
     @Test
     void nothingIsReleasedIfThatWouldCountAsAnAttempt() {
         member.releasesFreely = false;
-        long unused = stallDuringABacklog();
+        var _ = stallDuringABacklog();
 
         elapse(PrefetchBudget.CHECK_INTERVAL);
         elapse(PrefetchBudget.CHECK_INTERVAL);
@@ -123,7 +123,7 @@ class TopicLeasingTest {
 
     @Test
     void thePaceOfAnIdleConsumerIsNotChecked() {
-        long unused = stallDuringABacklog();
+        var _ = stallDuringABacklog();
         runAll();
 
         elapse(PrefetchBudget.CHECK_INTERVAL);
@@ -247,7 +247,7 @@ class TopicLeasingTest {
     @Test
     void noLeaseIsRequestedWhileHandlersHaveEnoughMessages() {
         begin(false, threads::add);
-        GroupMember.LeaseRequest unused = member.asked.remove();
+        var _ = member.asked.remove();
         member.give(32);
         assertThat(member.asked).isEmpty();
         runAll();
@@ -294,7 +294,7 @@ class TopicLeasingTest {
         ExecutorService executor = Executors.newSingleThreadExecutor();
         executor.execute(TopicLeasingTest::awaitInterrupt);
         begin(false, executor);
-        GroupMember.LeaseRequest unused = member.asked.remove();
+        var _ = member.asked.remove();
         member.give(32);
         assertThat(executor.shutdownNow()).isNotEmpty();
         engine.scheduled.remove().run();
@@ -560,7 +560,10 @@ class TopicLeasingTest {
         private final List<String> retried = new ArrayList<>();
         private final List<Long> putBack = new ArrayList<>();
         private final List<CompletableFuture<LeasedMessage>> extending = new ArrayList<>();
+
+        @SuppressWarnings("UndefinedEquals") // by identity
         private final Map<CompletableFuture<List<LeasedMessage>>, LeaseRequest> open = new LinkedHashMap<>();
+
         private int receiveMax = RECEIVE_MAX;
         private boolean releasesFreely = true;
         private boolean ordersByKey;

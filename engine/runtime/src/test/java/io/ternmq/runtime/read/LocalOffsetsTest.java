@@ -93,7 +93,7 @@ class LocalOffsetsTest {
         CountDownLatch asked = new CountDownLatch(1);
         synchronized (OffsetsFile.LOCK) {
             new Thread(() -> {
-                        CompletableFuture<Void> unused = offsets.commit(Map.of(FIRST, 1L), Map.of());
+                        var _ = offsets.commit(Map.of(FIRST, 1L), Map.of());
                         asked.countDown();
                     })
                     .start();

@@ -41,6 +41,7 @@ public final class BoundedRequestMarshaller<Q> implements MethodDescriptor.Marsh
     }
 
     /** Returns whether the request had too many fields, so that the marshaller replaced it with a placeholder. */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     static <Q> boolean isRejected(MethodDescriptor<Q, ?> method, Q request) {
         return method.getRequestMarshaller() instanceof BoundedRequestMarshaller<Q> bounded
                 && bounded.rejected == request;
@@ -86,7 +87,7 @@ public final class BoundedRequestMarshaller<Q> implements MethodDescriptor.Marsh
                 input.skipRawBytes(Math.max(0, input.getBytesUntilLimit()));
                 input.popLimit(limit);
             } else {
-                boolean unused = input.skipField(tag);
+                var _ = input.skipField(tag);
             }
         }
         return remaining;

@@ -20,7 +20,7 @@ public final class ConnectionAttributes extends ServerTransportFilter {
     public void add(GrpcConnection connection) {
         SocketAddress address = connection.channel().remoteAddress();
         byAddress.put(address, connection);
-        var unused = connection.channel().closeFuture().addListener(closed -> byAddress.remove(address));
+        var _ = connection.channel().closeFuture().addListener(closed -> byAddress.remove(address));
     }
 
     @Override

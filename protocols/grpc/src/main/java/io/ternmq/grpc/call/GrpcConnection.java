@@ -117,7 +117,7 @@ public final class GrpcConnection {
     private void count(Principal user) {
         if (!isCounted) {
             isCounted = true;
-            var unused = channel.closeFuture().addListener(closed -> counted.close());
+            var _ = channel.closeFuture().addListener(closed -> counted.close());
         }
         try {
             counted.admit(user);
@@ -147,7 +147,7 @@ public final class GrpcConnection {
 
     /** Sends GOAWAY, after which the calls in progress continue. Callable from any thread. */
     public void goAway() {
-        var unused = channel.close();
+        var _ = channel.close();
     }
 
     /**

@@ -43,7 +43,7 @@ public final class InboundBytes extends ServerStreamTracer.Factory {
     public boolean isBusy(GrpcConnection connection) {
         Owner owner = connection.owner();
         if (!memory.admits(MemoryUse.REQUESTS, owner, 1)) {
-            String unused = memory.reportRejection(MemoryUse.REQUESTS, owner.name());
+            var _ = memory.reportRejection(MemoryUse.REQUESTS, owner.name());
             return true;
         }
         if (bytes.used() > busyBytesMax && !bytes.isSmall(owner)) {
@@ -77,7 +77,7 @@ public final class InboundBytes extends ServerStreamTracer.Factory {
             boolean fits =
                     memory.admitsToHeadroom(MemoryUse.REQUESTS, owner, size) || held + size <= SMALL_REQUEST_BYTES;
             if (!fits) {
-                String unused = memory.reportRejection(MemoryUse.REQUESTS, owner.name());
+                var _ = memory.reportRejection(MemoryUse.REQUESTS, owner.name());
             }
             if (fits && bytes.tryAdd(owner, size)) {
                 held += size;

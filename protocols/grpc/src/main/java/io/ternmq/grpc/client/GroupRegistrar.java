@@ -45,7 +45,7 @@ public final class GroupRegistrar {
     /** Registers the client as a target for transaction checks on the topic. */
     public void addTransactionTopic(ClientSession session, String topic) {
         if (!session.isProducerOf(topic) && !memory.hasCapacity(MemoryUse.SUBSCRIPTIONS, 1)) {
-            String unused = memory.reportRejection(MemoryUse.SUBSCRIPTIONS);
+            var _ = memory.reportRejection(MemoryUse.SUBSCRIPTIONS);
             return; // out of memory budget; transaction checks go to the topic's other producers
         }
         session.addTransactionTopic(topic).ifPresent(evicted -> leaveProducers(session, evicted));

@@ -61,7 +61,7 @@ public final class HeartbeatHandlers {
         }
         ClientType type = session.role().type();
         if (CONSUMERS.contains(type)) {
-            String unused = NameRules.group(group);
+            var _ = NameRules.group(group);
         } else if (type != ClientType.PRODUCER) {
             throw new CallRejectedException(Code.UNRECOGNIZED_CLIENT_TYPE, type.name());
         }

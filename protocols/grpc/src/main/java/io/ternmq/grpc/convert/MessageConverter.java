@@ -95,6 +95,7 @@ public final class MessageConverter {
         return properties;
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     private Message message(
             MessageRecord record, String topic, Map<String, String> properties, SystemProperties.Builder system) {
         byte[] stored = record.body();

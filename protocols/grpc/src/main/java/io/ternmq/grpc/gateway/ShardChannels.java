@@ -55,7 +55,7 @@ final class ShardChannels {
         }
         var created = new ShardChannels(dialer, client, connection.memory());
         client.attr(KEY).set(created);
-        var unused = client.closeFuture()
+        var _ = client.closeFuture()
                 .addListener(
                         closed -> IntStream.range(0, created.channels.length).forEach(created::close));
         return created;

@@ -51,7 +51,7 @@ public final class TlsOrPlain {
         this.isTlsRequired = isTlsRequired;
         this.preparation = new TlsInitializer(
                 () -> {
-                    SslContext unused = contexts.get();
+                    var _ = contexts.get();
                 },
                 backgroundExecutor);
         if (isTlsRequired) {

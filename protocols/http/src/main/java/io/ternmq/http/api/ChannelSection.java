@@ -86,6 +86,6 @@ final class ChannelSection implements DefinitionSection<ChannelChange> {
 
     @Override
     public void delete(String name) {
-        var unused = admin.alerts().deleteChannel(name);
+        var _ = admin.alerts().deleteChannel(name);
     }
 }

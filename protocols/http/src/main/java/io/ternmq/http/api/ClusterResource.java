@@ -97,7 +97,7 @@ public final class ClusterResource {
     private static void finalizeUpgrade(HttpCall call) {
         FinalLevel requested = call.body(FinalLevel.class);
         call.respond(admin -> {
-            boolean unused = admin.cluster().finalizeUpgrade(requested.level);
+            var _ = admin.cluster().finalizeUpgrade(requested.level);
             return admin.cluster().upgradeStatus();
         });
     }
@@ -113,7 +113,7 @@ public final class ClusterResource {
     private static void addShard(HttpCall call) {
         Shards requested = call.body(Shards.class);
         call.respond(admin -> {
-            boolean unused = admin.cluster().addShard(requested.count);
+            var _ = admin.cluster().addShard(requested.count);
             return requested;
         });
     }
@@ -121,7 +121,7 @@ public final class ClusterResource {
     private static void setReplicas(HttpCall call) {
         ReplicasPerShard requested = call.body(ReplicasPerShard.class);
         call.respond(admin -> {
-            boolean unused = admin.cluster().setReplicas(requested.count);
+            var _ = admin.cluster().setReplicas(requested.count);
             return requested;
         });
     }

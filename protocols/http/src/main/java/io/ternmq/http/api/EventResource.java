@@ -108,7 +108,7 @@ public final class EventResource {
         stream.emit();
         long timer = call.loop().owner().setPeriodic(EVERY_MS, tick -> stream.emit());
         call.onEnd(() -> {
-            boolean unused = call.loop().owner().cancelTimer(timer);
+            var _ = call.loop().owner().cancelTimer(timer);
             release(user);
         });
     }
@@ -165,7 +165,7 @@ public final class EventResource {
             boolean isDue = round++ % STATS_EVERY == 0;
             if (isDue && !call.client().principal().mayRead()) {
                 // A comment sends the headers, and keeps a stream without messages from timing out as idle.
-                var unused = call.response().write(":\n\n");
+                var _ = call.response().write(":\n\n");
             } else if (isDue) {
                 emit("stats", admin -> admin.monitor().stats());
                 if (topic != null) {
@@ -226,7 +226,7 @@ public final class EventResource {
 
         private void write(String event, Object value) {
             if (!call.response().closed() && !endIfUnauthorized()) {
-                var unused = call.response().write(format(event, value));
+                var _ = call.response().write(format(event, value));
             }
         }
 
@@ -242,7 +242,7 @@ public final class EventResource {
                 authorize();
                 return false;
             } catch (RejectedException rejection) {
-                var unused = call.response().end(format("problem", Problem.of(rejection)));
+                var _ = call.response().end(format("problem", Problem.of(rejection)));
                 return true;
             }
         }

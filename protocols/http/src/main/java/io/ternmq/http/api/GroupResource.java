@@ -123,7 +123,7 @@ public final class GroupResource {
                                         + " Rejected while members subscribe to the topic.")
                         .requires(RequiredRole.LOGIN)
                         .returns(GroupView.class, (call, admin) -> {
-                            long unused = admin.groups().removeTopic(call.path("group"), call.path("topic"));
+                            var _ = admin.groups().removeTopic(call.path("group"), call.path("topic"));
                             return admin.groups().get(call.path("group"));
                         }),
                 Operation.post(
@@ -245,7 +245,7 @@ public final class GroupResource {
         CopyBody body = call.body(CopyBody.class);
         String from = Problem.require("from", body.from, "the group to copy offsets from");
         call.respond(admin -> {
-            GroupView unused = admin.groups().get(from); // rejects an unknown group
+            var _ = admin.groups().get(from); // rejects an unknown group
             admin.offsets().copy(call.path("group"), from, body.topic);
             return admin.groups().get(call.path("group"));
         });
@@ -268,7 +268,7 @@ public final class GroupResource {
         SkipBody body = call.body(SkipBody.class);
         String topic = Problem.require("topic", body.topic, "the message's topic");
         var choice = new PartitionChoice(body.partition, body.partitionNumber);
-        int unused = Problem.require("partition", choice.given(), "its partition");
+        var _ = Problem.require("partition", choice.given(), "its partition");
         long offset = Problem.require("offset", body.offset, "its offset");
         call.respondNoContent(admin -> choice.apply(admin, topic, (shard, queueId) -> {
             shard.offsets().skip(call.path("group"), topic, Objects.requireNonNull(queueId), offset);

@@ -61,7 +61,7 @@ final class GroupSection implements DefinitionSection<GroupEntry> {
 
     @Override
     public void put(List<Completed<GroupEntry>> entries) {
-        var unused = admin.definitions()
+        var _ = admin.definitions()
                 .load(document(entries.stream().map(Completed::stored).toList()));
     }
 
@@ -101,7 +101,7 @@ final class GroupSection implements DefinitionSection<GroupEntry> {
 
     @Override
     public void delete(String name) {
-        var unused = admin.groups().delete(name);
+        var _ = admin.groups().delete(name);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.ternmq.http.api;
 
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminException;
-import io.ternmq.admin.DefinitionAdmin;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.TopicAdmin;
@@ -35,7 +34,7 @@ public final class InitialDefinitions {
             return false;
         }
         read(file, document -> {
-            DefinitionAdmin.Imported unused = document.load(admin.definitions());
+            var _ = document.load(admin.definitions());
         });
         return true;
     }

@@ -62,7 +62,7 @@ public record ProviderLoginResource(ProviderSignIn provider, Authenticator authe
 
     private void finish(HttpCall call) {
         CodeBody body = call.body(CodeBody.class);
-        var unused = provider.redeem(
+        var _ = provider.redeem(
                         Problem.require("code", body.code, "the provider's authorization code"),
                         Problem.require("redirectUri", body.redirectUri, CONSOLE),
                         Problem.require("verifier", body.verifier, "the one from the begin of this sign-in"))

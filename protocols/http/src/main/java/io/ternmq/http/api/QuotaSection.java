@@ -45,7 +45,7 @@ final class QuotaSection implements DefinitionSection<QuotaEntry> {
     /** Throws if the queue has no quotas. */
     @Override
     public void check(List<QuotaEntry> entries) {
-        var unused = admin.accounts().quota(Quota.DEFAULT_USER);
+        var _ = admin.accounts().quota(Quota.DEFAULT_USER);
     }
 
     @Override
@@ -61,6 +61,6 @@ final class QuotaSection implements DefinitionSection<QuotaEntry> {
     }
 
     private void replace(String user, Quota limits) {
-        var unused = admin.accounts().changeQuota(user, limits, List.of(Quota.Kind.values()), false);
+        var _ = admin.accounts().changeQuota(user, limits, List.of(Quota.Kind.values()), false);
     }
 }

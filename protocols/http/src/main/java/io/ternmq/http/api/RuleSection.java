@@ -56,7 +56,7 @@ final class RuleSection implements DefinitionSection<RuleJson> {
     /** Throws if the queue has no alerts. */
     @Override
     public void check(List<RuleJson> entries) {
-        var unused = admin.alerts().rules();
+        var _ = admin.alerts().rules();
     }
 
     @Override
@@ -68,7 +68,7 @@ final class RuleSection implements DefinitionSection<RuleJson> {
 
     @Override
     public void delete(String name) {
-        var unused = admin.alerts().deleteRule(name);
+        var _ = admin.alerts().deleteRule(name);
     }
 
     /** The deletion of a built-in rule only resets it. */

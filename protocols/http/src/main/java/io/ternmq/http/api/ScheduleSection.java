@@ -87,6 +87,6 @@ final class ScheduleSection implements DefinitionSection<ScheduleBody> {
 
     @Override
     public void delete(String name) {
-        var unused = admin.schedules().delete(name);
+        var _ = admin.schedules().delete(name);
     }
 }

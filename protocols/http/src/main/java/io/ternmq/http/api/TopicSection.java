@@ -91,7 +91,7 @@ final class TopicSection implements DefinitionSection<TopicEntry> {
 
     @Override
     public void put(List<Completed<TopicEntry>> entries) {
-        var unused = admin.definitions()
+        var _ = admin.definitions()
                 .load(document(entries.stream().map(Completed::stored).toList()));
     }
 
@@ -117,7 +117,7 @@ final class TopicSection implements DefinitionSection<TopicEntry> {
 
     @Override
     public void delete(String name) {
-        var unused = admin.topics().delete(name);
+        var _ = admin.topics().delete(name);
     }
 
     @Override

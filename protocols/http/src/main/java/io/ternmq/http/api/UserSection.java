@@ -91,7 +91,7 @@ final class UserSection implements DefinitionSection<UserEntry> {
     /** Stores the administrators first, because there must always be one. */
     @Override
     public void put(List<Completed<UserEntry>> entries) {
-        var unused = admin.accounts()
+        var _ = admin.accounts()
                 .putAll(entries.stream()
                         .map(Completed::stored)
                         .sorted(Comparator.comparing(user -> user.role() != Role.ADMIN))
@@ -101,6 +101,6 @@ final class UserSection implements DefinitionSection<UserEntry> {
 
     @Override
     public void delete(String name) {
-        var unused = admin.accounts().delete(name);
+        var _ = admin.accounts().delete(name);
     }
 }

@@ -55,7 +55,7 @@ public final class TrustedProxies {
 
     public static boolean isValid(String text) {
         try {
-            TrustedProxies unused = parse(text);
+            var _ = parse(text);
             return true;
         } catch (IllegalArgumentException invalid) {
             return false;

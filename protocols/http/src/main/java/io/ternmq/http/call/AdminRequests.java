@@ -82,7 +82,7 @@ public final class AdminRequests {
         consumer.accept(result);
         Reads ofLane = Objects.requireNonNull(reads.get(lane));
         Runnable read = () -> {
-            var unused = admin.submit(lane, caller, request).whenComplete((value, failure) -> {
+            var _ = admin.submit(lane, caller, request).whenComplete((value, failure) -> {
                 boolean unusedDone = failure == null ? result.complete(value) : result.completeExceptionally(failure);
                 loop.runOnContext(consumed -> startNext(ofLane));
             });

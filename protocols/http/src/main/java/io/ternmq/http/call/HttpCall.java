@@ -352,7 +352,7 @@ public final class HttpCall {
 
     /** Passes a future's result or problem to a callback on this event loop. */
     private <T> void then(CompletableFuture<T> result, Consumer<T> next, Consumer<Problem> otherwise) {
-        CompletableFuture<T> unused = result.whenComplete((value, failure) -> loop.runOnContext(nothing -> {
+        CompletableFuture<T> _ = result.whenComplete((value, failure) -> loop.runOnContext(nothing -> {
             if (failure != null) {
                 Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
                 otherwise.accept(problemOf(cause == null ? failure : cause));

@@ -122,7 +122,7 @@ public final class HttpMemory {
         @Override
         public void close() {
             isClosed = true;
-            boolean unused = resize(owner, heldBytes, 0);
+            var _ = resize(owner, heldBytes, 0);
             heldBytes = 0;
         }
     }

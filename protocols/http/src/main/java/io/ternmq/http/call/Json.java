@@ -118,7 +118,7 @@ public final class Json {
     public static void respond(HttpServerRequest request, int status, String type, Object value) {
         HttpServerResponse response = request.response().setStatusCode(status).putHeader("Content-Type", type);
         // Only HTTP/1 omits the body of a HEAD response automatically.
-        var unused = request.method().equals(HttpMethod.HEAD) ? response.end() : response.end(line(value));
+        var _ = request.method().equals(HttpMethod.HEAD) ? response.end() : response.end(line(value));
     }
 
     /** Returns the mapper for building trees. It must not be used to parse client input. */

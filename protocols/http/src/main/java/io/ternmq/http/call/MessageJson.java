@@ -79,7 +79,7 @@ public record MessageJson(
         Map<String, String> shown = new LinkedHashMap<>(properties);
         for (String name :
                 List.of(PropertyNames.RETRY_TOPIC, PropertyNames.DEAD_LETTER_ORIGIN_TOPIC, PropertyNames.REAL_TOPIC)) {
-            shown.computeIfPresent(name, (unused, topic) -> NameEscaping.unescape(topic));
+            shown.computeIfPresent(name, (_, topic) -> NameEscaping.unescape(topic));
         }
         return shown;
     }

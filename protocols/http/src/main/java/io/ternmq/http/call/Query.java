@@ -26,7 +26,7 @@ final class Query {
     /** Rejects parameters that are unknown, repeated, invalid, or required and missing. */
     void validate() {
         for (Map.Entry<String, String> entry : actual) {
-            Object unused = declared(entry.getKey()).parse(entry.getValue());
+            var _ = declared(entry.getKey()).parse(entry.getValue());
             List<String> values = actual.getAll(entry.getKey());
             if (values.size() > 1) {
                 throw ProblemException.invalid(entry.getKey(), "given " + values.size() + " times", "once");
@@ -34,7 +34,7 @@ final class Query {
         }
         for (Parameter<?> parameter : declared) {
             if (parameter.isRequired()) {
-                String unused = Problem.require(parameter.name(), actual.get(parameter.name()), parameter.expected());
+                var _ = Problem.require(parameter.name(), actual.get(parameter.name()), parameter.expected());
             }
         }
     }

@@ -48,7 +48,7 @@ final class ResponseWriter {
             return true;
         }
         if (response.headWritten()) { // a failed stream must not look complete
-            var unused = response.reset();
+            var _ = response.reset();
             return true;
         }
         HttpMethod method = context.request().method();

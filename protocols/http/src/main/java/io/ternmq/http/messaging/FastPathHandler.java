@@ -193,12 +193,12 @@ public final class FastPathHandler extends ChannelDuplexHandler {
         if (encoder == null) {
             response.release(); // the connection is closed
         } else {
-            var unused = encoder.writeAndFlush(response, encoder.voidPromise());
+            var _ = encoder.writeAndFlush(response, encoder.voidPromise());
         }
         isSending = false;
         releaseMemory();
         if (deferredClose != null) {
-            var unused = ctx.close(deferredClose);
+            var _ = ctx.close(deferredClose);
             deferredClose = null;
         } else if (!held.isEmpty()) {
             ctx.executor().execute(() -> processHeld(ctx)); // avoids unbounded recursion
@@ -210,7 +210,7 @@ public final class FastPathHandler extends ChannelDuplexHandler {
         if (isSending && deferredClose == null && ctx.channel().isActive()) {
             deferredClose = promise;
         } else {
-            var unused = ctx.close(promise);
+            var _ = ctx.close(promise);
         }
     }
 
@@ -221,6 +221,6 @@ public final class FastPathHandler extends ChannelDuplexHandler {
         if (message instanceof LastHttpContent && !isInterim) {
             delegatedRequests--;
         }
-        var unused = ctx.write(message, promise);
+        var _ = ctx.write(message, promise);
     }
 }

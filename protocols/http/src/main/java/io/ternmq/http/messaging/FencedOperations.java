@@ -37,13 +37,13 @@ public final class FencedOperations {
         HttpConnection connection = call.request().connection();
         if (call.request().version() == HttpVersion.HTTP_2) {
             call.problem(PROBLEM);
-            var unused = connection.shutdown(); // its other requests still get their responses
+            var _ = connection.shutdown(); // its other requests still get their responses
         } else {
             call.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
             call.problem(PROBLEM);
             Channel channel =
                     ((HttpServerConnection) connection).channelHandlerContext().channel();
-            var unused = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+            var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         }
     }
 }

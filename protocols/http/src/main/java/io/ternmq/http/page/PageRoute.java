@@ -53,7 +53,6 @@ public final class PageRoute {
             return;
         }
         response.putHeader(HttpHeaders.CONTENT_TYPE, file.type());
-        var unused =
-                request.method().equals(HttpMethod.HEAD) ? response.end() : response.end(Buffer.buffer(file.bytes()));
+        var _ = request.method().equals(HttpMethod.HEAD) ? response.end() : response.end(Buffer.buffer(file.bytes()));
     }
 }

@@ -144,7 +144,7 @@ final class QuotaHandlers {
             }
         }
         if (!validateOnly) {
-            var unused = accounts.changeQuota(user, Quota.of(limits::get), removed, true);
+            var _ = accounts.changeQuota(user, Quota.of(limits::get), removed, true);
         }
     }
 

@@ -10,7 +10,7 @@ import io.ternmq.kafka.api.AlterUserScramCredentialsApi;
 import io.ternmq.kafka.api.AlterUserScramCredentialsApi.Deletion;
 import io.ternmq.kafka.api.AlterUserScramCredentialsApi.Upsertion;
 import io.ternmq.kafka.api.DescribeUserScramCredentialsApi;
-import io.ternmq.kafka.api.DescribeUserScramCredentialsApi.Info;
+import io.ternmq.kafka.api.DescribeUserScramCredentialsApi.CredentialInfo;
 import io.ternmq.kafka.api.DescribeUserScramCredentialsApi.Result;
 import io.ternmq.kafka.api.DescribeUserScramCredentialsApi.UserName;
 import io.ternmq.kafka.codec.KafkaError;
@@ -53,7 +53,7 @@ final class ScramCredentialHandlers {
         for (AccountAdmin.ScramView view : accounts.scramCredentials()) {
             all.computeIfAbsent(view.user(), user -> new Result(user, KafkaError.NONE, null, new ArrayList<>()))
                     .credentialInfos()
-                    .add(new Info(view.hashBits() == 256 ? SHA_256 : SHA_512, view.iterations()));
+                    .add(new CredentialInfo(view.hashBits() == 256 ? SHA_256 : SHA_512, view.iterations()));
         }
         Map<String, Result> named = new LinkedHashMap<>();
         for (UserName user : users) {

@@ -106,7 +106,7 @@ final class CreateTopicsHandler implements ApiHandler<Request, Response> {
 
     private UUID store(ServerAdmin admin, String name, int partitions, Map<String, String> attributes) {
         try {
-            var unused = admin.topics()
+            var _ = admin.topics()
                     .createWithTotal(name, partitions, new TopicAdmin.Change(null, null, null, null, null, attributes));
         } catch (AdminException rejection) {
             if (rejection.kind() == AdminException.Kind.INVALID) {

@@ -86,8 +86,7 @@ final class GroupConfigs implements ConfigResource {
             Map<String, String> attributes = ShareGroupAttributes.ALL.stream()
                     .collect(Collectors.toMap(key -> key, key -> values.getOrDefault(key, "")));
             int limit = Integer.parseInt(values.getOrDefault(DELIVERY_LIMIT, Integer.toString(DELIVERY_LIMIT_DEFAULT)));
-            var unused =
-                    admin.groups().put(group, new GroupAdmin.Change(null, null, null, limit - 1, null, attributes));
+            var _ = admin.groups().put(group, new GroupAdmin.Change(null, null, null, limit - 1, null, attributes));
         }
         return List.of();
     }

@@ -54,12 +54,12 @@ public final class PartRunner {
             @Override
             public void run() {
                 if (results.size() == parts.size()) {
-                    var unused = series.finish()
+                    var _ = series.finish()
                             .whenComplete((done, failure) ->
                                     client.callerLoop().execute(() -> client.guard(() -> complete(failure))));
                 } else if (client.isOpen()) {
                     P part = parts.get(results.size());
-                    var unused = submit(series, client, part, work, ifInvalid, rejected)
+                    var _ = submit(series, client, part, work, ifInvalid, rejected)
                             .thenAccept(result -> client.callerLoop().execute(() -> {
                                 results.add(result);
                                 client.guard(this);
@@ -67,7 +67,7 @@ public final class PartRunner {
                 }
             }
 
-            /** @param failure of the wait for the other shards, which applies to every part that has succeeded */
+            // The failure is that of the wait for the other shards, which applies to every part that has succeeded
             private void complete(@Nullable Throwable failure) {
                 List<R> values = new ArrayList<>();
                 for (Result<R> result : results) {

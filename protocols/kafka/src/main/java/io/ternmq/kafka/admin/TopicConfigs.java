@@ -224,7 +224,7 @@ final class TopicConfigs implements ConfigResource {
         if (validateOnly || changes.isEmpty()) {
             caller.principal().requireManageTopic(stored);
         } else {
-            var unused = admin.topics().update(stored, new TopicAdmin.Change(null, null, null, null, null, changes));
+            var _ = admin.topics().update(stored, new TopicAdmin.Change(null, null, null, null, null, changes));
         }
         return wanted.ignored;
     }

@@ -76,7 +76,7 @@ final class TopicsHandler {
                         caller.principal().requireManageTopic(name);
                         checkGrowth(name, topic.count());
                     } else {
-                        var unused = admin.topics().growToTotal(name, topic.count());
+                        var _ = admin.topics().growToTotal(name, topic.count());
                         LocalView.await(() -> hasPartitions(name, topic.count()));
                     }
                     return new CreatePartitionsApi.Result(topic.name(), KafkaError.NONE, null);

@@ -24,7 +24,7 @@ public interface DescribeUserScramCredentialsApi {
             String user,
             KafkaError errorCode,
             @NullSince(0) @Nullable String errorMessage,
-            List<Info> credentialInfos) {}
+            List<CredentialInfo> credentialInfos) {}
 
-    record Info(byte mechanism, int iterations) {}
+    record CredentialInfo(byte mechanism, int iterations) {}
 }

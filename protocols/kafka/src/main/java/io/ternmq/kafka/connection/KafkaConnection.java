@@ -139,7 +139,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     public void logIn(Principal user) {
         token = user.isOfProvider() ? user : null;
         login = user.isOfProvider() ? user.withExpiry(user.expiresMs() + EXPIRY_GRACE_MS) : user;
-        boolean unused = refreshLogin();
+        var _ = refreshLogin();
     }
 
     /** Applies changes to the user's rights. Returns whether the client is authenticated, or need not be. */
@@ -244,7 +244,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     /** Throttles a client that sends too fast by delaying its next request. */
     @Override
     public void onSent(int messages, long bytes, long nowMs) {
-        int unused = throttleSends();
+        var _ = throttleSends();
         throttles.setSendRate(context.limits().sends(), nowMs);
         if (throttles.limitsSends()) {
             throttles.chargeSend(messages, bytes, nowMs);
@@ -277,7 +277,7 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
             produceWait.onNext(request);
         }
         if (!hasProduced && quotas.sendWaitMs(principal) > UserQuota.AHEAD_MS_MAX) {
-            int unused = throttleSends();
+            var _ = throttleSends();
         }
         hasProduced = true;
         if (isMuted()) {
@@ -371,17 +371,17 @@ public final class KafkaConnection extends ChannelInboundHandlerAdapter implemen
     }
 
     private void fail(Throwable cause) {
-        if (cause instanceof MalformedRequestException) {
-            close(cause.getMessage()
-                    + ". This port is for Kafka's clients; is the client configured with the right one?");
-        } else if (cause instanceof RejectedException || cause instanceof DecoderException) {
-            close(String.valueOf(cause.getMessage()));
-        } else if (cause instanceof IOException) {
-            LOG.debug("{} disconnected: {}", address, cause.getMessage());
-            channel.close();
-            return;
-        } else {
-            LOG.warn("Closed the Kafka connection from {} after an unexpected error", address, cause);
+        switch (cause) {
+            case MalformedRequestException _ ->
+                close(cause.getMessage()
+                        + ". This port is for Kafka's clients; is the client configured with the right one?");
+            case RejectedException _, DecoderException _ -> close(String.valueOf(cause.getMessage()));
+            case IOException _ -> {
+                LOG.debug("{} disconnected: {}", address, cause.getMessage());
+                channel.close();
+                return;
+            }
+            default -> LOG.warn("Closed the Kafka connection from {} after an unexpected error", address, cause);
         }
         close();
     }

@@ -105,7 +105,7 @@ final class FetchEncoder {
     private void addGap(long offset, long nextOffset, BatchEncoder batches) {
         boolean mayDeliver = version == KAFKA_GO_VERSION || (version == KAFKA_PYTHON_VERSION && readsUncommitted);
         var filler = new TransactionMarker((mayDeliver ? offset : nextOffset) - 1, NONE, true, NONE);
-        boolean unused = batches.addMarker(filler, nextOffset);
+        var _ = batches.addMarker(filler, nextOffset);
     }
 
     /** Adds the records and markers in the order of their offsets, until one does not fit. */

@@ -87,7 +87,7 @@ public final class FetchHandler implements ApiHandler<Request, Response> {
         if (session == null) {
             return success(NO_SESSION, results);
         }
-        List<TopicData> unused = session.note(results);
+        var _ = session.note(results);
         return success(session.id(), results);
     }
 

@@ -5,6 +5,7 @@ import io.ternmq.kafka.codec.MalformedRequestException;
 import io.ternmq.kafka.codec.Struct;
 import io.ternmq.kafka.codec.WireInput;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -46,7 +47,7 @@ public final class ConsumerProtocol {
                                 .filter(number -> number >= 0)
                                 .toList());
             }
-            return all;
+            return Collections.unmodifiableMap(all);
         } catch (MalformedRequestException otherFormat) {
             return Map.of();
         }

@@ -180,7 +180,7 @@ final class GroupAdminHandlers {
                 result.accept(GroupReplies.error(reply.error()));
                 return;
             }
-            var unused = admin.submit(caller, server -> deleteIfEmpty(server, group))
+            var _ = admin.submit(caller, server -> deleteIfEmpty(server, group))
                     .whenCompleteAsync(
                             (error, failure) -> result.accept(failure == null ? error : errorOf(client, failure)),
                             client.callerLoop());

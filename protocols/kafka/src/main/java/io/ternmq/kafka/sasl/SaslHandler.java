@@ -151,7 +151,7 @@ public final class SaslHandler {
         Principal renewed = login.renewable;
         var delay = new CompletableFuture<Boolean>();
         client.later(FAILURE_MS, () -> delay.complete(true));
-        var unused = threads.submit(() -> {
+        var _ = threads.submit(() -> {
                     if (!client.isOpen()) {
                         throw new RejectedException(ErrorCode.STOPPED, "the client has disconnected");
                     }
@@ -201,7 +201,7 @@ public final class SaslHandler {
         if (rejection.isTransient()) {
             client.close("cannot check the login now: " + rejection.detail());
         } else {
-            var unused = delay.thenRun(
+            var _ = delay.thenRun(
                     () -> fail(client, KafkaError.SASL_AUTHENTICATION_FAILED, rejection.detail(), failed));
         }
     }

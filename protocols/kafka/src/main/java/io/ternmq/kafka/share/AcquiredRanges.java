@@ -35,7 +35,7 @@ final class AcquiredRanges {
 
     /** Replaces earlier deliveries of the same records. */
     void add(Range range) {
-        var unused = remove(range.first, range.last);
+        var _ = remove(range.first, range.last);
         byFirst.put(range.first, range);
     }
 

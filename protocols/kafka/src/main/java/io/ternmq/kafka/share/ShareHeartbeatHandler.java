@@ -44,7 +44,7 @@ final class ShareHeartbeatHandler implements ApiHandler<Request, Response> {
     @Override
     public void handle(Request request, KafkaExchange<Response> exchange) {
         KafkaConnection client = exchange.connection();
-        var unused = client.attachment(Watched.class, () -> {
+        var _ = client.attachment(Watched.class, () -> {
             client.onClose(() -> members.remove(client));
             return new Watched();
         });

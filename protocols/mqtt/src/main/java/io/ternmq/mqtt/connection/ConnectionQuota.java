@@ -44,7 +44,7 @@ final class ConnectionQuota {
 
     void onDelivered(UserQuota quota, int bytes) {
         quota.onDelivered(bytes);
-        long unused = deliveries.begin();
+        var _ = deliveries.begin();
     }
 
     boolean holdsDeliveries() {

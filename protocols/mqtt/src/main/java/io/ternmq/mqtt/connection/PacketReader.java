@@ -176,7 +176,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
             } while (handler.flush()); // If the batch is rejected at once, back-pressure may end, so try again.
             return isPaused;
         } finally {
-            boolean unused = handler.flush();
+            var _ = handler.flush();
         }
     }
 

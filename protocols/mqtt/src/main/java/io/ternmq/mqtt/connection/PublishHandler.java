@@ -317,7 +317,7 @@ final class PublishHandler {
                 client.reply(Packets.reply(client.options(), PacketType.PUBCOMP, packetId, ReasonCode.SUCCESS, ""));
             }
 
-            /** The client resends the PUBREL after reconnecting. */
+            // The client resends the PUBREL after reconnecting.
             @Override
             public void onRejected(RejectedException rejection) {
                 client.close();

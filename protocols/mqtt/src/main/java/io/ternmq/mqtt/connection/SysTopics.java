@@ -143,7 +143,7 @@ final class SysTopics {
             return;
         }
         if (!cursors.containsKey(client)) {
-            boolean unused = sampleIfDue();
+            var _ = sampleIfDue();
             Cursor cursor = new Cursor(pubSub.memory().newCharge(MemoryUse.SUBSCRIPTIONS));
             cursor.sentTo = version;
             cursors.put(client, cursor);

@@ -77,6 +77,7 @@ public final class MqttSession {
         return outbox == null ? null : outbox.peer();
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     public boolean isAttachedTo(SessionConnection connection) {
         return connection() == connection;
     }
@@ -109,6 +110,7 @@ public final class MqttSession {
     }
 
     /** Returns a test for whether the session still has the connection that it has now. */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     BooleanSupplier keepsConnection() {
         SessionConnection current = connection();
         return () -> current != null && connection() == current;

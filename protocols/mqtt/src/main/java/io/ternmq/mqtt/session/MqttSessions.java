@@ -402,7 +402,7 @@ public final class MqttSessions {
             persistentCount--;
             persistentCharge.add(-heapBytes(session.clientId()));
         }
-        boolean unused = sessions.remove(session.clientId(), session);
+        var _ = sessions.remove(session.clientId(), session);
         session.end();
     }
 

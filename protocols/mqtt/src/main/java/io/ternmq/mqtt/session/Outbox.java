@@ -288,7 +288,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
         }
         int packetId = queue.packetId(next.offset());
         if (queue.isReceived(next.offset())) {
-            boolean unused = queue.dequeue(next);
+            var _ = queue.dequeue(next);
             awaitAcknowledgement(next, packetId, true);
             queue.received(next.offset());
             return true;
@@ -489,7 +489,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
     /** Drops the queued QoS 0 messages, and new ones until the client reads again, so that they take no memory. */
     void dropUntilRead() {
         isDropping = true;
-        boolean unused = shed(Long.MAX_VALUE);
+        var _ = shed(Long.MAX_VALUE);
     }
 
     private static boolean isDroppable(MqttDelivery delivery) {

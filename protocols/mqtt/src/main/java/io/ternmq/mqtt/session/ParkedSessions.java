@@ -310,7 +310,7 @@ final class ParkedSessions {
 
         /** Adds a reserved session. */
         void park(String clientId, ParkedSession session) {
-            boolean unused = put(clientId, session.text());
+            var _ = put(clientId, session.text());
             addedSubscriptions += session.row().subscriptions().size();
         }
 
@@ -361,7 +361,7 @@ final class ParkedSessions {
             if (changes.isFull() || !pages.isLoaded(clientId)) {
                 break;
             }
-            boolean unused = changes.put(clientId, null);
+            var _ = changes.put(clientId, null);
         }
         changes.store(isStored -> next.accept(isStored && !changes.clientIds.isEmpty()));
     }

@@ -231,6 +231,7 @@ public final class PublishService {
      * Without this wait, the id could remain stored, and the client's next message with that id would be dropped as a
      * duplicate.
      */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     private void release(MqttSession session, int packetId, Callback<Boolean> callback, int waitsLeft) {
         SessionQueue queue = session.queue();
         Integer shard = session.received().get(packetId);

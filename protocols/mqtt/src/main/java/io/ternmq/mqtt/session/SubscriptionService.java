@@ -60,6 +60,7 @@ public final class SubscriptionService {
     }
 
     /** Loads the first pages of retained messages beforehand, so that those precede live ones in the session's queue. */
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     private void start(MqttSession session, List<SubscriptionRequest> all, Callback<List<String>> callback) {
         Stream<String> pages = all.stream()
                 .filter(requested -> session.isPersistent()

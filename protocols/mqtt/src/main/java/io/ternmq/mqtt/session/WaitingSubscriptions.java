@@ -38,7 +38,7 @@ final class WaitingSubscriptions {
         String topic = named.length() <= NameEscaping.STORED_CHARS_MAX ? named : Names.DEVICES_TOPIC;
         int ownedMax = topic.equals(QueuedTopics.ALL) ? 3 * PAIRS_MAX : PAIRS_MAX;
         if (!tryAdd(owner, topic, sinceMs, ownedMax) && !tryAdd(ANY_OWNER, topic, sinceMs, 2 * PAIRS_MAX)) {
-            boolean unused = tryAdd(ANY_OWNER, QueuedTopics.ALL, sinceMs, Integer.MAX_VALUE);
+            var _ = tryAdd(ANY_OWNER, QueuedTopics.ALL, sinceMs, Integer.MAX_VALUE);
         }
     }
 

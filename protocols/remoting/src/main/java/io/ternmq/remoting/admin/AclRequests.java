@@ -42,7 +42,7 @@ public final class AclRequests {
         AccountChange change = UserRow.parse(request.body()).change();
         admin.updateServer(exchange, server -> {
             try {
-                AccountView unused = server.accounts().put(name, change, mode);
+                var _ = server.accounts().put(name, change, mode);
             } catch (AdminException rejection) {
                 boolean mayBeRepeated = mode == AccountAdmin.Mode.CREATE
                         && rejection.kind() == AdminException.Kind.INVALID
@@ -65,7 +65,7 @@ public final class AclRequests {
     private void delete(Exchange exchange, Function<AccountAdmin, AccountView> deletion) {
         admin.updateServer(exchange, server -> {
             Supplier<AccountView> call = () -> deletion.apply(server.accounts());
-            AccountView unused = admin.port().hasSeveralShards() ? AdminExchanges.find(call) : call.get();
+            var _ = admin.port().hasSeveralShards() ? AdminExchanges.find(call) : call.get();
         });
     }
 
@@ -97,7 +97,7 @@ public final class AclRequests {
             throw new RejectedException(ErrorCode.ILLEGAL, "policies: none (expected: one with an entry)");
         }
         admin.updateServer(exchange, server -> {
-            AccountView unused = server.accounts().grantAll(name, grants);
+            var _ = server.accounts().grantAll(name, grants);
         });
     }
 

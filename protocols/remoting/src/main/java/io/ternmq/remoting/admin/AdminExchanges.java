@@ -97,7 +97,7 @@ public final class AdminExchanges {
     }
 
     static <T> void then(Exchange exchange, CompletableFuture<T> future, Consumer<T> next) {
-        var unused = future.whenComplete((result, failure) -> {
+        var _ = future.whenComplete((result, failure) -> {
             Runnable step = failure == null
                     ? () -> next.accept(result)
                     : () -> exchange.reject(rejection((AdminException) failure));

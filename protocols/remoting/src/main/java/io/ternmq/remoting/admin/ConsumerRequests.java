@@ -103,7 +103,7 @@ public final class ConsumerRequests {
             done.complete(rejection.detail(), () -> exchange.reject(rejection));
             return;
         }
-        String unused = request.getRequired("consumerGroup");
+        var _ = request.getRequired("consumerGroup");
         Map<String, String> fields = fields(request);
         if (member == null || !(member.connection() instanceof DuplexConnection connection)) {
             fail(exchange, ResponseCode.SYSTEM_ERROR, notOnline(group, request), done);

@@ -3,7 +3,6 @@ package io.ternmq.remoting.admin;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.PartitionOffsets;
-import io.ternmq.admin.TopicAdmin;
 import io.ternmq.node.admin.local.ShardDiagnostics;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.remoting.body.JsonBody;
@@ -100,7 +99,7 @@ public final class GroupOffsetRequests {
         String group = request.getRequired("group");
         admin.queryDiagnostics(exchange, shard -> {
             List<JsonBody> spans = new ArrayList<>();
-            TopicAdmin.Settings unused = shard.topic(topic);
+            var _ = shard.topic(topic);
             for (PartitionOffsets queue : shard.offsets(group, List.of(topic))) {
                 long oldestMs = shard.storedMs(queue, queue.begin());
                 spans.add(JsonObjectBody.of(

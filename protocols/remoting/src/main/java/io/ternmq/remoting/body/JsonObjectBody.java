@@ -36,19 +36,18 @@ public final class JsonObjectBody implements JsonBody {
         write(json, fields);
     }
 
-    private static void write(JsonGenerator json, Object value) throws IOException {
-        if (value instanceof JsonBody body) {
-            body.writeTo(json);
-        } else if (value instanceof Map<?, ?> map) {
-            write(json, map);
-        } else if (value instanceof Iterable<?> list) {
-            json.writeStartArray();
-            for (Object element : list) {
-                write(json, element);
+    private static void write(JsonGenerator json, @Nullable Object value) throws IOException {
+        switch (value) {
+            case JsonBody body -> body.writeTo(json);
+            case Map<?, ?> map -> write(json, map);
+            case Iterable<?> list -> {
+                json.writeStartArray();
+                for (Object element : list) {
+                    write(json, element);
+                }
+                json.writeEndArray();
             }
-            json.writeEndArray();
-        } else {
-            json.writeObject(value);
+            case null, default -> json.writeObject(value);
         }
     }
 

@@ -157,7 +157,7 @@ public final class LoopContext {
     private void scheduleSweep() {
         if (!isSweepScheduled && !isClosing && !connections.isEmpty()) {
             isSweepScheduled = true;
-            Future<?> unused = loop.schedule(this::sweep, SWEEP_MS, TimeUnit.MILLISECONDS);
+            Future<?> _ = loop.schedule(this::sweep, SWEEP_MS, TimeUnit.MILLISECONDS);
         }
     }
 

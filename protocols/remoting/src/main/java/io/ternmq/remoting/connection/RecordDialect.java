@@ -107,6 +107,7 @@ public record RecordDialect(int language, int version, boolean readsWide) {
         byte[] plain = BodyDecompression.decompress(record.sysFlag(), stored, MessageRecordLayout.BODY_BYTES_MAX);
         int sysFlag = record.sysFlag() & ~COMPRESSION_FLAGS;
         byte[] body = plain;
+        @SuppressWarnings("ReferenceEquality") // the same instance is meant
         boolean isUnreadable = plain == stored && stored.length > 0;
         if (!isUnreadable) {
             byte[] deflated = deflate(plain);

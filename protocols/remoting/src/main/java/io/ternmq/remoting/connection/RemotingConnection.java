@@ -271,7 +271,7 @@ public final class RemotingConnection implements Caller {
 
     @Override
     public void later(long delayMs, Runnable work) {
-        Future<?> unused = schedule(work, delayMs);
+        var _ = schedule(work, delayMs);
     }
 
     /** Processes a frame in order, after any frames deferred by throttling or an unwritable channel. */
@@ -405,7 +405,7 @@ public final class RemotingConnection implements Caller {
                 listener.onComplete(null);
             } else if (sendWhenWritable(
                     call, () -> loop.encoder().beginRequest(HeaderFormat.JSON, opaque, call.code()))) {
-                Future<?> unused = schedule(() -> calls.fail(opaque), ClientCall.RESPONSE_TIMEOUT_MS);
+                Future<?> _ = schedule(() -> calls.fail(opaque), ClientCall.RESPONSE_TIMEOUT_MS);
             } else {
                 calls.fail(opaque);
             }
@@ -426,7 +426,7 @@ public final class RemotingConnection implements Caller {
         execute(() -> {
             try {
                 if (isOpen()) {
-                    boolean unused = sendWhenWritable(
+                    boolean _ = sendWhenWritable(
                             call, () -> loop.encoder().beginOneway(HeaderFormat.JSON, calls.nextOpaque(), call.code()));
                 }
             } finally {

@@ -62,7 +62,7 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         if (connection != null) {
-            boolean unused = loop.admission().resizeUnparsed(connection.sender(), unparsedBytes, 0);
+            var _ = loop.admission().resizeUnparsed(connection.sender(), unparsedBytes, 0);
             ConnectionLimit.release(ctx.channel());
             loop.closed(connection);
             connection.closed();
@@ -121,17 +121,18 @@ public final class RemotingConnectionHandler extends ChannelInboundHandlerAdapte
 
     /** Logs the failure of a client's connection, and closes it. */
     public static void closeAfter(Throwable cause, Channel channel, RateLimitedLog warnings) {
-        if (cause instanceof MalformedFrameException) {
-            warnings.warn(
-                    "garbage",
-                    "Closed connection from " + channel.remoteAddress() + ": " + cause.getMessage()
-                            + ". This port is for TernMQ's and RocketMQ's remoting clients; is the client configured with the right one?");
-        } else if (cause instanceof DecoderException && cause.getCause() instanceof SSLException handshake) {
-            warnings.warn("TLS", "Closed connection from " + channel.remoteAddress() + ": " + handshake.getMessage());
-        } else if (cause instanceof IOException) {
-            LOG.debug("{} disconnected: {}", channel.remoteAddress(), cause.getMessage());
-        } else {
-            LOG.warn("Closed connection from {} after an unexpected error", channel.remoteAddress(), cause);
+        switch (cause) {
+            case MalformedFrameException _ ->
+                warnings.warn(
+                        "garbage",
+                        "Closed connection from " + channel.remoteAddress() + ": " + cause.getMessage()
+                                + ". This port is for TernMQ's and RocketMQ's remoting clients; is the client configured with the right one?");
+            case DecoderException _
+            when cause.getCause() instanceof SSLException handshake ->
+                warnings.warn(
+                        "TLS", "Closed connection from " + channel.remoteAddress() + ": " + handshake.getMessage());
+            case IOException _ -> LOG.debug("{} disconnected: {}", channel.remoteAddress(), cause.getMessage());
+            default -> LOG.warn("Closed connection from {} after an unexpected error", channel.remoteAddress(), cause);
         }
         channel.close();
     }

@@ -34,7 +34,7 @@ final class GatewayClientHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         if (session != null) {
-            boolean unused = port.admission().resizeUnparsed(session.owner(), unparsedBytes, 0);
+            var _ = port.admission().resizeUnparsed(session.owner(), unparsedBytes, 0);
             session.onClosed();
             session = null;
         }

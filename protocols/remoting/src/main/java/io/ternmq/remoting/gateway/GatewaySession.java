@@ -185,7 +185,7 @@ final class GatewaySession {
             forgetHeartbeat();
         }
         for (int i = first; i < end; i++) {
-            ShardTunnel unused = tunnel(i);
+            var _ = tunnel(i);
         }
         if (!frame.isOneway()) {
             charge(REQUEST_BYTES);

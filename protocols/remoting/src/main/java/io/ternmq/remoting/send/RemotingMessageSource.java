@@ -87,7 +87,7 @@ final class RemotingMessageSource implements MessageSource {
                 .bornTimestamp(send.bornTimestamp())
                 .reconsumeTimes(send.reconsumeTimes());
         if (send.isBatch()) {
-            boolean unused = batch.next();
+            var _ = batch.next();
             if (hasBornTimes) {
                 message.bornTimestamp(batch.bornTimestamp());
             }

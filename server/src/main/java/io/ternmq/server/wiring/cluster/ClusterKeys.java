@@ -250,7 +250,7 @@ public final class ClusterKeys implements SecretKeys, AutoCloseable {
             loggedOwnProblem = inUse != null && !isValid;
             peerProblem = isValid ? checkOthers(key) : null;
             if (!isValid && key.length > 0 && inUse == null) {
-                String unused = checkOthers(key); // only for the passwords; the leader reports problems
+                var _ = checkOthers(key); // only for the passwords; the leader reports problems
             }
         } catch (RuntimeException e) {
             LOG.warn("The key file could not be checked: {}", e.getMessage());

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -90,12 +91,12 @@ public record NodeAddresses(NodeAddress own, List<NodeAddress> nodes, List<NodeA
         for (NodeAddress node : nodes) {
             NodeAddress next = pending.getOrDefault(node, node);
             // Throws if a port of the last shard is out of range.
-            var unused = ShardSpec.address(next, stored.shardCount() - 1).peerAddress();
+            var _ = ShardSpec.address(next, stored.shardCount() - 1).peerAddress();
             if (!after.add(next)) {
                 throw sharedAddress(next);
             }
         }
-        return pending;
+        return Collections.unmodifiableMap(pending);
     }
 
     /** After the change, no node is left at an old address, unless another one has moved there. */

@@ -79,7 +79,7 @@ public final class NodeHttp implements HttpGate, AutoCloseable {
                     number++) {
                 for (int port : plan.portsOfShard(number)) {
                     if (!shardPorts.contains(port)) {
-                        int unused = server.bind(port);
+                        var _ = server.bind(port);
                         shardPorts.add(port);
                     }
                 }
@@ -91,7 +91,7 @@ public final class NodeHttp implements HttpGate, AutoCloseable {
 
     private void checkPeriodically() {
         runtime.node().internalCaller().callerLoop().later(CHECK_MS, this::checkPeriodically);
-        Mode unused = update();
+        var _ = update();
     }
 
     /** Call once every shard has started on this node. */

@@ -52,7 +52,7 @@ final class ProxyAdmission implements LeaderProxy.Admission {
         }
         MemoryUse use = memory.lendsToConnection(CONNECTION_BYTES) ? MemoryUse.BORROWED : MemoryUse.CONNECTIONS;
         if (!memory.tryCharge(use, owner, CONNECTION_BYTES)) {
-            String unused = memory.reportRejection(MemoryUse.CONNECTIONS, owner.name());
+            var _ = memory.reportRejection(MemoryUse.CONNECTIONS, owner.name());
             count.remove(owner, 1);
             return false;
         }

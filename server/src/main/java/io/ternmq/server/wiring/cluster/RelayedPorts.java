@@ -243,7 +243,7 @@ final class RelayedPorts implements AutoCloseable {
     /** Waits until there is a leader and clients are served. */
     void awaitLeader(long nanosMax) {
         try {
-            boolean unused = leaderKnown.await(nanosMax, TimeUnit.NANOSECONDS);
+            var _ = leaderKnown.await(nanosMax, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -86,6 +86,6 @@ final class TopicEndpoint extends MessageProducerSupport {
 
     @Override
     protected void doStop() {
-        boolean unused = listeners.remove(id());
+        var _ = listeners.remove(id());
     }
 }

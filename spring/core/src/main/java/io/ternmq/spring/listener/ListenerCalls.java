@@ -33,7 +33,7 @@ final class ListenerCalls {
     }
 
     void handle(ReceivedMessage message) throws Exception {
-        Object unused = call(message);
+        var _ = call(message);
     }
 
     Object respond(ReceivedMessage request) throws Exception {
@@ -90,7 +90,7 @@ final class ListenerCalls {
         ListenerTransactions transactions = ListenerTransactions.observe(method.transactionName());
         try (transactions) {
             if (!remaining.isEmpty()) {
-                Object unused = call(elements, transactions);
+                var _ = call(elements, transactions);
             }
         } catch (InterruptedException e) {
             throw e;

@@ -145,7 +145,7 @@ final class ListenerResults {
     /** Converts a stage without calling {@code toCompletableFuture}, which an implementation need not support. */
     private static Future<?> toFuture(CompletionStage<?> stage) {
         CompletableFuture<@Nullable Object> future = new CompletableFuture<>();
-        var unused = stage.whenComplete((value, failure) -> {
+        var _ = stage.whenComplete((value, failure) -> {
             if (failure == null) {
                 future.complete(value);
             } else {

@@ -27,7 +27,7 @@ final class ListenerStartRetries implements AutoCloseable {
 
     /** Retries until the listener starts, or until it is stopped. */
     void add(TernListenerContainer container) {
-        var unused = timer.schedule(() -> start(container), RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = timer.schedule(() -> start(container), RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void start(TernListenerContainer container) {

@@ -58,7 +58,7 @@ public final class PendingAcknowledgement implements Acknowledgement {
      */
     public void await(Duration timeout) throws Exception {
         try {
-            boolean unused = outcome.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = outcome.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException failure ? failure : e;
         } catch (TimeoutException e) {

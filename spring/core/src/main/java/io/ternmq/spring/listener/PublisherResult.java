@@ -27,7 +27,7 @@ final class PublisherResult implements Subscriber<Object> {
 
     @Override
     public void onSubscribe(Subscription subscription) {
-        var unused = result.whenComplete((last, failure) -> {
+        var _ = result.whenComplete((last, failure) -> {
             if (result.isCancelled()) {
                 subscription.cancel();
             }

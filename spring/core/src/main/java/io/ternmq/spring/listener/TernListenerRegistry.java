@@ -237,7 +237,7 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
 
     @Override
     public void stop(Runnable callback) {
-        CompletableFuture<Void> unused = stopAll().whenComplete((nothing, failure) -> callback.run());
+        CompletableFuture<Void> _ = stopAll().whenComplete((nothing, failure) -> callback.run());
     }
 
     /** Stops all listeners concurrently, because each may wait for running calls. */

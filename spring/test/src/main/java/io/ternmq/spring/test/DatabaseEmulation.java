@@ -89,6 +89,7 @@ final class DatabaseEmulation {
         Object call(Object self, Method method, Object[] arguments) throws Throwable;
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     private static <T> T proxy(Class<T> type, T target, Interception override) {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, given) -> {
             Object[] arguments = given == null ? new Object[0] : given;

@@ -115,7 +115,7 @@ public final class HandledMessages implements ConsumeInterceptor {
                 messages.forEach(of(handled, group)::offer);
             }
         } catch (Exception | Error e) {
-            boolean unused = startedIn == test.get() && of(failures, group).offer(e);
+            var _ = startedIn == test.get() && of(failures, group).offer(e);
             throw e;
         } finally {
             idle.release();

@@ -82,7 +82,7 @@ record JoinedProducer(TernMQ memory, Object resource, List<BodyConverter> conver
 
     @Override
     public void sendOneWay(Message message) {
-        SendReceipt unused = send(message);
+        var _ = send(message);
     }
 
     @Override

@@ -126,7 +126,7 @@ final class TestQueues implements QueueLocation {
             }
             long count = 0;
             for (SendReceipt receipt = delayed.poll(); receipt != null; receipt = delayed.poll()) {
-                var unused = queue.recall(receipt);
+                var _ = queue.recall(receipt);
                 count++;
             }
             Admin admin = queue.admin();

@@ -82,7 +82,7 @@ public final class GrpcClient implements Client {
 
     @Override
     public Receipt send(Outgoing message) throws ClientException {
-        var unused = producer.send(message(message));
+        var _ = producer.send(message(message));
         return Receipt.EMPTY;
     }
 
@@ -106,7 +106,7 @@ public final class GrpcClient implements Client {
     @Override
     public void transact(Outgoing message) throws ClientException {
         Transaction transaction = producer.beginTransaction();
-        var unused = producer.send(message(message), transaction);
+        var _ = producer.send(message(message), transaction);
         switch (transactions.afterPrepare(message.body())) {
             case COMMIT -> transaction.commit();
             case ROLLBACK -> transaction.rollback();

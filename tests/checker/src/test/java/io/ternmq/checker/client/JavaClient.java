@@ -218,7 +218,7 @@ public final class JavaClient implements AdminClient {
         Reader reader = mq.reader(subscriber.topic()).open();
         Loop.forever(subscriber.group(), () -> {
             for (ReceivedMessage message : reader.read(READ_COUNT_MAX, Duration.ofSeconds(1))) {
-                Outcome unused = subscriber.handle(delivery(message, Time.nowMicros()));
+                var _ = subscriber.handle(delivery(message, Time.nowMicros()));
             }
         });
     }
@@ -265,12 +265,12 @@ public final class JavaClient implements AdminClient {
 
     @Override
     public void deleteTopic(String topic) {
-        boolean unused = mq.admin().deleteTopic(topic);
+        var _ = mq.admin().deleteTopic(topic);
     }
 
     @Override
     public void purge(String topic) {
-        long unused = mq.admin().purgeTopic(topic);
+        var _ = mq.admin().purgeTopic(topic);
     }
 
     @Override
@@ -295,7 +295,7 @@ public final class JavaClient implements AdminClient {
 
     @Override
     public void setAttempts(String group, int attempts) {
-        var unused = mq.admin().configureGroup(group, settings -> settings.attempts(attempts));
+        var _ = mq.admin().configureGroup(group, settings -> settings.attempts(attempts));
     }
 
     @Override

@@ -141,7 +141,7 @@ public final class KafkaClient implements Client {
                 messages.get(0).get(Field.CODEC).map(Codec::valueOf).orElse(Codec.NONE),
                 codec -> producer(codec, Map.of("linger.ms", 2_000, "batch.size", 64 * 1_024)));
         // Without metadata, each send would wait for its own timeout.
-        var unused = batching.partitionsFor(messages.get(0).topic());
+        var _ = batching.partitionsFor(messages.get(0).topic());
         List<Future<RecordMetadata>> sends = messages.stream()
                 .map(message -> batching.send(recordOf(message)))
                 .toList();
@@ -219,7 +219,7 @@ public final class KafkaClient implements Client {
         consumer.subscribe(List.of(subscriber.topic()));
         Loop.forever(subscriber.group(), () -> {
             for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofSeconds(1))) {
-                Outcome unused = subscriber.handle(
+                var _ = subscriber.handle(
                         new Subscriber.Delivery(record.value(), fieldsOf(record), "", -1, Time.nowMicros()));
             }
         });
@@ -242,7 +242,7 @@ public final class KafkaClient implements Client {
         consumer.assign(partitions);
         Loop.forever(subscriber.group(), () -> {
             for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofSeconds(1))) {
-                Outcome unused = subscriber.handle(new Subscriber.Delivery(
+                var _ = subscriber.handle(new Subscriber.Delivery(
                         record.value(),
                         fieldsOf(record),
                         names.get(record.partition()),

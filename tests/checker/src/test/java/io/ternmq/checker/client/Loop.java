@@ -29,7 +29,7 @@ public final class Loop {
     }
 
     public static void untilDone(String name, Step step) {
-        boolean unused = untilResult(name, () -> {
+        boolean _ = untilResult(name, () -> {
             step.run();
             return true;
         });

@@ -43,7 +43,7 @@ public final class MqttClient implements Client {
     private final ThreadLocal<MqttAsyncClient> publishers = new ThreadLocal<>();
 
     /** The server refused the message, or never got it. */
-    private static final class NotPublished extends Exception {
+    static final class NotPublished extends Exception {
         NotPublished(String reason) {
             super(reason);
         }
@@ -176,7 +176,7 @@ public final class MqttClient implements Client {
             message.getProperties()
                     .getUserProperties()
                     .forEach(property -> properties.put(property.getKey(), property.getValue()));
-            Outcome unused = subscriber.handle(new Subscriber.Delivery(
+            Outcome _ = subscriber.handle(new Subscriber.Delivery(
                     body, new ReceivedFields(properties::get).build(), "", -1, Time.nowMicros()));
         }
 

@@ -132,13 +132,13 @@ public final class RemotingClient implements Client {
 
     @Override
     public Outcome cancel(String topic, String handle) throws Exception {
-        String unused = producer.recallMessage(topic, handle);
+        var _ = producer.recallMessage(topic, handle);
         return Outcome.OK;
     }
 
     @Override
     public void transact(Outgoing message) throws MQClientException {
-        SendResult unused = producer.sendMessageInTransaction(message(message), message.body());
+        var _ = producer.sendMessageInTransaction(message(message), message.body());
     }
 
     @Override

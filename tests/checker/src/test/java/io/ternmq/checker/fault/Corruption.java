@@ -138,7 +138,7 @@ final class Corruption {
                 fault.random.nextBytes(bytes);
             }
             int written = channel.write(ByteBuffer.wrap(bytes), position);
-            String unused = fault.note(
+            var _ = fault.note(
                     file.subpath(file.getNameCount() - 4, file.getNameCount()) + "@" + position + "+" + written);
         }
     }

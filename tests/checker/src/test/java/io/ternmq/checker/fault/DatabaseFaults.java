@@ -30,7 +30,7 @@ final class DatabaseFaults {
 
     static void deadlocks(Injection fault) {
         fault.target.servers().forEach(fault::impair);
-        boolean unused = Time.await(fault.duration, Duration.ZERO, () -> {
+        boolean _ = Time.await(fault.duration, Duration.ZERO, () -> {
             fault.database().lockInReverseOrder();
             return false;
         });

@@ -31,7 +31,7 @@ final class DiskFaults {
     /** Also takes the space that the server frees meanwhile. */
     static void fill(Injection fault) {
         Disk disk = fault.impair(fault.server()).disk();
-        boolean unused = Time.await(fault.duration, Duration.ofMillis(500), () -> {
+        boolean _ = Time.await(fault.duration, Duration.ofMillis(500), () -> {
             disk.fill();
             return false;
         });

@@ -76,7 +76,7 @@ final class LastingFaults {
 
     /** Only a running server has a list, and the recovery from the previous round's crash needs a working disk. */
     private static void awaitStarted(Injection fault, Machine server) {
-        boolean unused = Time.await(
+        boolean _ = Time.await(
                 LONGEST,
                 Duration.ofSeconds(1),
                 () -> fault.servers().problems().record(server).isPresent());
@@ -86,7 +86,7 @@ final class LastingFaults {
         Recorder.Call lasting = fault.testbed
                 .recorder()
                 .invoke(Operation.of(witness.name(), Type.LASTING_FAULT).key(problem));
-        boolean unused = Time.await(LONGEST, Duration.ofSeconds(1), () -> {
+        boolean _ = Time.await(LONGEST, Duration.ofSeconds(1), () -> {
             renew.run();
             return fault.servers().problems().record(witness).orElse(List.of()).contains(problem);
         });

@@ -39,7 +39,7 @@ final class NetworkFaults {
         List<Machine> machine = List.of(fault.server());
         List<Machine> peers = peers(fault, machine.get(0));
         boolean isOutgoing = fault.random.nextBoolean();
-        String unused = fault.note(isOutgoing ? "outgoing" : "incoming");
+        var _ = fault.note(isOutgoing ? "outgoing" : "incoming");
         fault.healLater(fault.network().drop(isOutgoing ? machine : peers, isOutgoing ? peers : machine)::heal);
     }
 

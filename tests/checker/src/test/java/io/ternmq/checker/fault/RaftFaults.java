@@ -66,7 +66,7 @@ final class RaftFaults {
         Network.Cut fromCandidates = network.separate(leader, candidates);
         Time.letPass(Duration.ofMillis(100));
         Network.Cut fromVoter = network.drop(leader, List.of(voter.machine()));
-        boolean unused = Time.await(Duration.ofMillis(2_200), Duration.ofMillis(3), () -> voter.term() > term);
+        boolean _ = Time.await(Duration.ofMillis(2_200), Duration.ofMillis(3), () -> voter.term() > term);
         voter.machine().faults().add(Setting.STALLS_RAFT_LOG, -1);
         Time.letPass(Duration.ofMillis(600));
         fromVoter.heal();

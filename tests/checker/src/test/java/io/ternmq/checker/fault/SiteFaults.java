@@ -18,8 +18,7 @@ final class SiteFaults {
     }
 
     private static SiteSwitch change(Injection fault, boolean isInterrupted) {
-        String unused =
-                fault.note(fault.target.servers() + " to " + sites(fault).standby());
+        var _ = fault.note(fault.target.servers() + " to " + sites(fault).standby());
         return new SiteSwitch(fault.servers(), fault.random, isInterrupted);
     }
 

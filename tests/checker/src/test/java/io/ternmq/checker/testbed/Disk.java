@@ -50,7 +50,7 @@ public final class Disk {
             long bytes = Files.getFileStore(directory).getUsableSpace();
             if (bytes > 0) {
                 Path fillerDirectory = Files.createDirectories(directory.resolve("filler"));
-                boolean unused = Shell.succeeds("fallocate", "-l", bytes, fillerDirectory.resolve("" + ++fillers));
+                var _ = Shell.succeeds("fallocate", "-l", bytes, fillerDirectory.resolve("" + ++fillers));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

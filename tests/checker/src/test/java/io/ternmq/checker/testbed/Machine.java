@@ -104,7 +104,7 @@ public final class Machine {
 
     /** Returns the service's data directory. */
     public Path data() {
-        Disk unused = disk();
+        var _ = disk();
         return diskDirectory.resolve("data");
     }
 
@@ -151,7 +151,7 @@ public final class Machine {
             beginDowntime();
             note("SIGTERM");
             stopping.destroy();
-            boolean unused = Time.await(STOP_TIMEOUT, () -> !stopping.isAlive());
+            boolean _ = Time.await(STOP_TIMEOUT, () -> !stopping.isAlive());
         }
         synchronized (this) {
             killProcesses();
@@ -236,7 +236,7 @@ public final class Machine {
 
     /** Waits for the crash point, and removes it if it is not reached in time. */
     public void awaitCrashPoint(Duration timeout) {
-        boolean unused = Time.await(timeout, () -> faults.get(Setting.STEPS_TO_CRASH) <= 0);
+        boolean _ = Time.await(timeout, () -> faults.get(Setting.STEPS_TO_CRASH) <= 0);
         faults.set(Setting.STEPS_TO_CRASH, 0);
         faults.set(Setting.AWAITS_MOVE, 0);
         supervise();
@@ -304,7 +304,7 @@ public final class Machine {
             var result = new Completion(running.exitValue() == 0, Files.readString(output), Files.readString(errors));
             note("exit status " + running.exitValue() + ": " + (result.errors() + result.output()).strip());
             synchronized (this) {
-                boolean unused = process == null && noticeCrash();
+                var _ = process == null && noticeCrash();
             }
             return result;
         } catch (IOException | InterruptedException e) {
@@ -339,7 +339,7 @@ public final class Machine {
         List<ProcessHandle> all = processes();
         all.forEach(ProcessHandle::destroyForcibly);
         process.onExit().join();
-        boolean unused = Time.await(
+        boolean _ = Time.await(
                 STOP_TIMEOUT, Duration.ofMillis(5), () -> all.stream().noneMatch(ProcessHandle::isAlive));
         process = null;
         crashesSeen = faults.get(Setting.CRASHES);
@@ -355,7 +355,7 @@ public final class Machine {
         if (process != null) {
             List<Object> words = new ArrayList<>(List.of("sh", "-c", "kill -" + signal + " \"$@\"", "kill"));
             processes().forEach(each -> words.add(each.pid()));
-            boolean unused = Shell.succeeds(words.toArray()); // some may have exited
+            var _ = Shell.succeeds(words.toArray()); // some may have exited
         }
     }
 

@@ -66,7 +66,7 @@ final class MySqlDialect implements Dialect {
                 "CREATE DATABASE IF NOT EXISTS shop;",
                 "GRANT ALL ON *.* TO admin;",
                 "GRANT ALL ON shop.* TO shop;");
-        String unused = primary.execute(
+        var _ = primary.execute(
                         isMariaDb
                                 ? command("mariadb-install-db", template, "--skip-test-db")
                                 : command(server(), template, "--initialize-insecure", "--skip-log-bin"))
@@ -161,7 +161,7 @@ final class MySqlDialect implements Dialect {
         sql(primary, "SET sql_log_bin = 0", "ALTER USER shop ACCOUNT " + (isLockedOut ? "LOCK" : "UNLOCK"));
         for (String id :
                 sql(primary, "SELECT id FROM information_schema.processlist WHERE user = 'shop' AND " + isLockedOut)) {
-            boolean unused = Sql.holds(primary, () -> sql(primary, "KILL " + id).isEmpty()); // it may have ended
+            boolean _ = Sql.holds(primary, () -> sql(primary, "KILL " + id).isEmpty()); // it may have ended
         }
     }
 }

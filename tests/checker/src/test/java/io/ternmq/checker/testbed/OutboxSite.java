@@ -107,7 +107,7 @@ public final class OutboxSite {
         try (TernMQ mq = new JavaClient("tern://" + servers.address(), builder -> {}, servers.login(), null).api()) {
             Testbed.insist("change the topic " + topic, () -> {
                 try {
-                    var unused = mq.admin().configureTopic(topic, settings -> settings.writable(isWritable));
+                    var _ = mq.admin().configureTopic(topic, settings -> settings.writable(isWritable));
                     return true;
                 } catch (TernMQException e) {
                     return false;

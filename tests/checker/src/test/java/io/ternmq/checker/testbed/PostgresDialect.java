@@ -30,7 +30,7 @@ final class PostgresDialect implements Dialect {
 
     @Override
     public void create(Machine primary) {
-        String unused = primary.execute(command(
+        var _ = primary.execute(command(
                         "initdb",
                         "-D",
                         primary.data(),

@@ -42,7 +42,7 @@ public final class ProbeTopic {
     }
 
     public void delete() {
-        boolean unused = attempt(operation(Type.DELETE_TOPIC), () -> client.deleteTopic(name));
+        boolean _ = attempt(operation(Type.DELETE_TOPIC), () -> client.deleteTopic(name));
     }
 
     public void extendToAllShards(Random random) {
@@ -51,7 +51,7 @@ public final class ProbeTopic {
 
     public void send(Machine node, Duration duration) {
         RestClient sender = target.restClient(List.of(node));
-        boolean unused = Time.await(duration, () -> {
+        boolean _ = Time.await(duration, () -> {
             var payload = new Payload(name + "-" + Time.nowMicros(), Payload.Plan.SUCCEED);
             boolean unusedResult =
                     attempt(operation(Type.SEND).id(payload.id()), () -> sender.send(Outgoing.of(name, payload)));
@@ -64,7 +64,7 @@ public final class ProbeTopic {
         List<String> lines = IntStream.range(0, count)
                 .mapToObj(number -> "key:" + BURST_PADDING + number)
                 .toList();
-        boolean unused =
+        boolean _ =
                 attempt(operation(Type.BURST).value(count), () -> target.kcat().produce(name, lines));
     }
 
@@ -89,7 +89,7 @@ public final class ProbeTopic {
     }
 
     public void purge() {
-        boolean unused = attempt(operation(Type.PURGE), () -> client.purge(name));
+        boolean _ = attempt(operation(Type.PURGE), () -> client.purge(name));
     }
 
     public void read() {

@@ -69,7 +69,7 @@ public final class ProblemLists {
     void awaitClear(List<Machine> servers, List<String> lasting) {
         Recorder.Call waiting =
                 recorder.invoke(Operation.of("run", Type.ALL_CLEAR).key(String.join(",", lasting)));
-        boolean unused = Time.await(
+        boolean _ = Time.await(
                 CLEAR_TIMEOUT,
                 Duration.ofSeconds(1),
                 () -> servers.stream()

@@ -39,7 +39,7 @@ final class ReplicaComparison {
 
     static void record(Recorder recorder, int shard, Supplier<List<Machine>> replicas) {
         var comparison = new ReplicaComparison(shard, replicas);
-        boolean unused = Time.await(PATIENCE, Duration.ofMillis(300), comparison::agree);
+        boolean _ = Time.await(PATIENCE, Duration.ofMillis(300), comparison::agree);
         String range = "shard " + shard + ", positions " + comparison.from + ".." + comparison.to;
         comparison.checksums.forEach((machine, checksum) -> recorder.record(
                 Operation.of(machine.name(), Type.REPLICA).key(range).value(checksum)));

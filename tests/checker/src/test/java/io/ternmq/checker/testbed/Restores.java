@@ -50,7 +50,7 @@ public final class Restores {
 
     /** Restores a time of any history into a new directory. Half of the time, that is just before a removal. */
     public void toPointInTime() {
-        Range unused = backups.extend();
+        var _ = backups.extend();
         List<Range> ranges = backups.ranges();
         Range range = ranges.get(random.nextInt(ranges.size()));
         List<Operation> removals = removals(range);
@@ -131,7 +131,7 @@ public final class Restores {
             machine.release();
         }
         Testbed.insist("start the empty servers", () -> members.stream().allMatch(target::responds));
-        boolean unused = backups.attempt();
+        var _ = backups.attempt();
         members.forEach(Machine::kill);
     }
 

@@ -36,7 +36,7 @@ class RunQueueDelaysTest {
         assumeTrue(Files.exists(Path.of("/proc/self/schedstat")), "needs Linux");
         List<ProcessHandle> blocked = start("read line");
         List<ProcessHandle> starved = start(SPIN);
-        List<ProcessHandle> unused = start(SPIN);
+        var _ = start(SPIN);
 
         // It takes another round if the first process has yet to block.
         await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {

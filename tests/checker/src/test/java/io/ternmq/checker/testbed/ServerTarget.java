@@ -188,7 +188,7 @@ public final class ServerTarget implements Target {
         Testbed.repeat("leaders", new LeaderMonitor(this)::poll);
         runningBackups.ifPresent(running -> Testbed.repeat("backups", () -> {
             Time.letPass(BACKUP_PAUSE);
-            boolean unused = running.attempt();
+            var _ = running.attempt();
         }));
         sites.ifPresent(both -> {
             both.activate(servers());
@@ -306,7 +306,7 @@ public final class ServerTarget implements Target {
         if (layout.grows()) {
             all.add("node.zone=" + zone(machine));
         }
-        return all;
+        return Collections.unmodifiableList(all);
     }
 
     /** Makes the next hosts members, and returns them. They are still held down. */
@@ -402,7 +402,7 @@ public final class ServerTarget implements Target {
                     .isPresent();
         }
         try {
-            var unused = rest.call(
+            var _ = rest.call(
                     member.address(),
                     "PUT",
                     "topics/" + topic,
@@ -435,7 +435,7 @@ public final class ServerTarget implements Target {
 
     /** Asks once for a transfer, which may fail. */
     public void transferLeadership(Machine machine, int shard, Random random) {
-        boolean unused = ternCluster(random, "transfer", machine.host() + ":" + (PORT + shard * PORTS_PER_SHARD));
+        var _ = ternCluster(random, "transfer", machine.host() + ":" + (PORT + shard * PORTS_PER_SHARD));
     }
 
     public Layout layout() {
@@ -549,7 +549,7 @@ public final class ServerTarget implements Target {
 
     private static boolean acceptsSend(Machine member, Rest client) {
         try {
-            var unused = client.call(member.address(), "POST", "topics/pause-probe/messages", "{\"body\": \"probe\"}");
+            var _ = client.call(member.address(), "POST", "topics/pause-probe/messages", "{\"body\": \"probe\"}");
             return true;
         } catch (IOException e) {
             return false;
@@ -592,7 +592,7 @@ public final class ServerTarget implements Target {
     @Override
     public void backUpFreedSegments() {
         if (keepsFreedSegments) {
-            Backups.Backup unused = backups.take();
+            var _ = backups.take();
         }
     }
 

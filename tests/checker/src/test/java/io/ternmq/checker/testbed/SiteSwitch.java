@@ -146,7 +146,7 @@ public final class SiteSwitch {
                 "promotion",
                 () -> Testbed.insist("promote " + next, () -> attemptPromotion(words) || target.responds(next)));
         if (isInterrupted) {
-            boolean unused = Time.await(
+            boolean _ = Time.await(
                     Duration.ofMinutes(2),
                     Duration.ofMillis(10),
                     () -> operator.isDone() || sites.store().fenceCount() > fences);

@@ -165,7 +165,7 @@ final class Actor {
 
     void findEnd(String topic, Callable<Receipt> finder) {
         Operation.Builder query = operation(Type.END_OFFSET).topic(topic);
-        var unused = invoke(query, () -> {
+        var _ = invoke(query, () -> {
             Receipt end = finder.call();
             return query.at(end.partition(), end.offset());
         });

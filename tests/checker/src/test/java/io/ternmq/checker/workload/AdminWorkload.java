@@ -53,7 +53,7 @@ final class AdminWorkload {
     }
 
     private void read(String name) {
-        boolean unused = actor.read(name, false, () -> client.read(name));
+        boolean _ = actor.read(name, false, () -> client.read(name));
         Operation.Builder describe = actor.operation(Type.DESCRIBE).group(name);
         var unusedValue = actor.invoke(describe, () -> describe.value(client.attempts(name)));
     }

@@ -215,7 +215,7 @@ public final class Application {
     }
 
     private void await(Phase phase) {
-        boolean unused = Time.await(Duration.ofDays(1), () -> phase.hasBegun(settings.directory()));
+        boolean _ = Time.await(Duration.ofDays(1), () -> phase.hasBegun(settings.directory()));
     }
 
     /** In a run with an upgrade, the application's library or the servers have no keyed jobs at first. */
@@ -365,7 +365,7 @@ public final class Application {
             case RETENTION ->
                 repeat("expiring", java, 1_000, actor -> {
                     Senders.plain(actor, Topics.EXPIRING);
-                    boolean unused = actor.random.nextInt(4) == 0
+                    boolean _ = actor.random.nextInt(4) == 0
                             && actor.read(Topics.EXPIRING, false, () -> java.read(Topics.EXPIRING));
                 });
             case ARCHIVE -> {
@@ -527,7 +527,7 @@ public final class Application {
     private void startAdministrator(String name, AdminClient client) {
         if (has(Workload.PURGES) || has(Workload.DELETIONS) || has(Workload.GROUP_SETTINGS)) {
             var workload = new AdminWorkload(actor(name, client), client, java, settings.workloads());
-            repeat(name + "-pace", client, 1_000, unused -> workload.step());
+            repeat(name + "-pace", client, 1_000, _ -> workload.step());
         }
     }
 

@@ -44,7 +44,7 @@ final class CompactionWorkload {
                 .with(Field.ID, payload.id())
                 .with(Field.KEY, prefix + "-" + actor.random.nextInt(KEYS))
                 .with(Field.SECOND_KEY, "");
-        var unused = actor.send(payload, actor.random.nextInt(5) == 0 ? value.asTombstone() : value);
+        var _ = actor.send(payload, actor.random.nextInt(5) == 0 ? value.asTombstone() : value);
     }
 
     /** A run with an upgrade rejects the settings until it is finalized. */

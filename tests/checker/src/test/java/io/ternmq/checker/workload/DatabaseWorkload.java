@@ -122,7 +122,7 @@ final class DatabaseWorkload {
             discardConnection();
             throw e;
         }
-        Outcome unused = member.handle(JavaClient.delivery(message, Time.nowMicros()));
+        var _ = member.handle(JavaClient.delivery(message, Time.nowMicros()));
     }
 
     List<AdminClient.Stored> rows(String table) throws SQLException {

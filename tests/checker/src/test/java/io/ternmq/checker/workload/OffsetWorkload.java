@@ -24,7 +24,7 @@ final class OffsetWorkload {
         if (fetch(actor) && sent.isPresent()) {
             String partition = sent.get().partition();
             long next = sent.get().offset() + 1;
-            Outcome unused = actor.change(
+            Outcome _ = actor.change(
                     operation(actor, Type.OFFSET_COMMIT).at(partition, next), () -> committer.commit(partition, next));
         }
     }

@@ -92,7 +92,7 @@ public final class OutboxSender {
             Time.letPass(PAUSE);
         }
         Loop.forever("final read", () -> {
-            boolean unused = actor.read(SALARIES, true, () -> client.read(SALARIES))
+            boolean _ = actor.read(SALARIES, true, () -> client.read(SALARIES))
                     && actor.read(PAID, true, () -> database.rows(PAID));
             Time.letPass(Duration.ofSeconds(4));
         });

@@ -31,7 +31,7 @@ final class PartitionCountWorkload {
         Operation.Builder change =
                 actor.operation(Type.SET_PARTITIONS).topic(Topics.REPARTITIONED).value(count);
         if (!isTotal) {
-            Outcome unused = actor.change(change, () -> admin.putTopic(Topics.REPARTITIONED, count));
+            Outcome _ = actor.change(change, () -> admin.putTopic(Topics.REPARTITIONED, count));
         } else if (actor.change(change, () -> rest.orElseThrow().setTotalPartitions(Topics.REPARTITIONED, count))
                 == Outcome.OK) {
             nextTotal = Math.min(nextTotal + 1, TOTALS.size() - 1);

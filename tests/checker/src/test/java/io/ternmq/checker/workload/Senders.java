@@ -24,7 +24,7 @@ final class Senders {
     private Senders() {}
 
     static void plain(Actor actor, String topic) {
-        var unused = actor.send(topic, actor.payload(Plan.SUCCEED));
+        var _ = actor.send(topic, actor.payload(Plan.SUCCEED));
     }
 
     /** Alternates between single sends, batches, and asynchronous sends that the client may combine. */
@@ -71,7 +71,7 @@ final class Senders {
     }
 
     static void retried(Actor actor, String topic) {
-        var unused = actor.send(topic, sometimesFailing(actor));
+        var _ = actor.send(topic, sometimesFailing(actor));
     }
 
     /** Sends more at once than a fair key may have leased. */
@@ -84,20 +84,20 @@ final class Senders {
     static void inLanes(Actor actor) {
         Payload payload = sometimesFailing(actor);
         String lane = List.of("", Topics.LANE, "without-consumers").get(actor.random.nextInt(3));
-        var unused = actor.send(payload, Outgoing.of(Topics.LANES, payload).with(Field.LANE, lane));
+        var _ = actor.send(payload, Outgoing.of(Topics.LANES, payload).with(Field.LANE, lane));
     }
 
     static void ordered(Actor actor, String topic) {
         boolean fails = actor.client().features().contains(Feature.RETRIES) && actor.random.nextInt(20) == 0;
         Payload payload = actor.payload(fails ? Plan.FAIL_ONCE : Plan.SUCCEED);
-        var unused = actor.send(payload, Outgoing.of(topic, payload).orderedBy(orderingKey(actor)));
+        var _ = actor.send(payload, Outgoing.of(topic, payload).orderedBy(orderingKey(actor)));
     }
 
     /** Some handlers fail, because a priority topic keeps its retries in their partitions. */
     static void prioritized(Actor actor) {
         Payload payload = sometimesFailing(actor);
         int priority = actor.random.nextInt(AdminClient.PARTITIONS);
-        var unused = actor.send(
+        var _ = actor.send(
                 payload, Outgoing.of(Topics.PRIORITIZED, payload).with(Field.PRIORITY, Integer.toString(priority)));
     }
 
@@ -137,6 +137,6 @@ final class Senders {
 
     static void failing(Actor actor, String topic) {
         Plan plan = actor.random.nextBoolean() ? Plan.FAIL_ONCE : Plan.FAIL_ALWAYS;
-        var unused = actor.send(topic, actor.payload(plan));
+        var _ = actor.send(topic, actor.payload(plan));
     }
 }

@@ -185,7 +185,7 @@ final class TransformWorkload {
                     actor.recorder().invoke(actor.operation(Type.FENCE).key(name));
             startProducer(TIMEOUT);
             fence.complete(Outcome.OK);
-            boolean unused = end(zombie, name, true);
+            var _ = end(zombie, name, true);
         }
     }
 
@@ -209,14 +209,14 @@ final class TransformWorkload {
 
     private void replayPrevious(String name, Open current) {
         Operation.Builder replay = actor.operation(Type.REPLAY).key(name);
-        Outcome unused = actor.change(replay, () -> {
+        Outcome _ = actor.change(replay, () -> {
             boolean isAccepted = sender.send(current.coordinator(), previous.identity(), previous.isCommitted());
             replay.detail(previous + (isAccepted ? " accepted" : " rejected"));
         });
     }
 
     private void commitAhead(String name, Open current) {
-        Outcome unused = actor.change(actor.operation(Type.COMMIT).key(name).detail("first attempt"), () -> {
+        Outcome _ = actor.change(actor.operation(Type.COMMIT).key(name).detail("first attempt"), () -> {
             if (!sender.send(current.coordinator(), current.identity(), true)) {
                 throw new IOException("the coordinator rejected " + current);
             }

@@ -85,7 +85,7 @@ final class UserWorkload {
     }
 
     private void revoke(Actor operator, String user) {
-        Outcome unused = operator.change(operator.operation(Type.REVOKE).key(user), () -> {
+        Outcome _ = operator.change(operator.operation(Type.REVOKE).key(user), () -> {
             switch (operator.random.nextInt(3)) {
                 case 0 -> admin.putUser(user, Map.of("grants", List.of()));
                 case 1 -> admin.putUser(user, Map.of("enabled", false));

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.rocketmq.client.apis.ClientException;
-import org.apache.rocketmq.client.apis.consumer.PushConsumer;
 import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
 import org.apache.rocketmq.client.apis.message.MessageView;
 import org.apache.rocketmq.client.apis.producer.Producer;
@@ -122,7 +121,7 @@ class BothProtocolsTest {
             Waiting.soon().until(() -> consumed.size() >= 50);
 
             var received = new Received();
-            PushConsumer unused = clients.pushConsumer(group, topic, received);
+            var _ = clients.pushConsumer(group, topic, received);
             send(producer, topic, sent, 100);
             old.shutdown();
             send(producer, topic, sent, 100);
@@ -143,7 +142,7 @@ class BothProtocolsTest {
             clients.administer(admin -> admin.setMessageRequestMode(
                     server.brokerAddress(), topic, group, MessageRequestMode.POP, 0, TIMEOUT_MS));
             List<String> popped = new CopyOnWriteArrayList<>();
-            DefaultMQPushConsumer unused = RemotingClients.popConsumer(clients, group, topic, (messages, context) -> {
+            DefaultMQPushConsumer _ = RemotingClients.popConsumer(clients, group, topic, (messages, context) -> {
                 messages.forEach(message -> popped.add(new String(message.getBody(), StandardCharsets.UTF_8)));
                 return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
             });

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.client.apis.ClientConfiguration;
-import org.apache.rocketmq.client.apis.message.MessageId;
 import org.apache.rocketmq.client.apis.producer.Producer;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.TopicConfig;
@@ -115,7 +114,7 @@ final class ClusterClients implements Closeable {
     }
 
     void makeTopic() throws Exception {
-        String unused = administer(admin -> {
+        String _ = administer(admin -> {
             admin.createAndUpdateTopicConfig(nodes.get(0).address(), new TopicConfig(topic, QUEUES, QUEUES));
             return topic;
         });
@@ -150,7 +149,7 @@ final class ClusterClients implements Closeable {
                         made -> true);
         open.add(grpc);
         senders.add(new SteadySender("grpc", body -> {
-            MessageId unused = grpc.send(GrpcClients.plain(topic, body)).getMessageId();
+            var _ = grpc.send(GrpcClients.plain(topic, body)).getMessageId();
             return -1;
         }));
         var ownClient = new OwnClient(addresses().replace(';', ','), topic);

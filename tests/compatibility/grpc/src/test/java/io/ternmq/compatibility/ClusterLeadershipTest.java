@@ -43,7 +43,7 @@ class ClusterLeadershipTest {
         String group = GrpcClients.unique("staying");
         var config = new SubscriptionGroupConfig();
         config.setGroupName(group);
-        String unused = clients.administer(admin -> {
+        String _ = clients.administer(admin -> {
             admin.createAndUpdateSubscriptionGroupConfig(nodes.get(leader).address(), config);
             return group;
         });
@@ -75,7 +75,7 @@ class ClusterLeadershipTest {
         late.startAgain(Duration.ZERO);
 
         try {
-            String unused = wrong.cluster("transfer", wrong.address());
+            var _ = wrong.cluster("transfer", wrong.address());
         } catch (IOException rejected) {
             // The node may also accept the leadership, and pass it on before it serves clients.
         }
@@ -94,7 +94,7 @@ class ClusterLeadershipTest {
                 .until(() -> Files.readString(follower.log()).contains("so it avoids leadership"));
 
         try {
-            String unused = follower.cluster("transfer", follower.address());
+            var _ = follower.cluster("transfer", follower.address());
         } catch (IOException rejected) {
             // The node may also accept the leadership, and pass it on before it serves clients.
         }

@@ -131,7 +131,7 @@ class ClusterShardsTest {
     private static boolean hasMovedFrom(ServerProcess gone, ServerProcess asked) throws IOException {
         String status = asked.cluster("status");
         if (status.contains("silent")) {
-            String unused = asked.cluster("remove", gone.address());
+            var _ = asked.cluster("remove", gone.address());
             return false;
         }
         return status.lines()

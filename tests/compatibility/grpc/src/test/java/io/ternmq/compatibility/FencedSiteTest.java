@@ -73,7 +73,7 @@ class FencedSiteTest {
                     Waiting.soon().until(() -> promote(second));
                 }
                 Waiting.within(PATIENCE).ignoreExceptions().untilAsserted(() -> {
-                    var unused = grpc.send(GrpcClients.plain(topic, "grpc-" + phase));
+                    var _ = grpc.send(GrpcClients.plain(topic, "grpc-" + phase));
                     remoting.send(new Message(topic, ("remoting-" + phase).getBytes(UTF_8)));
                     mqtt.publish("meters/1", phase.getBytes(UTF_8), 1, false);
                     assertThat(byGrpc).contains("grpc-" + phase, "remoting-" + phase);
@@ -90,7 +90,7 @@ class FencedSiteTest {
                         .setClientConfiguration(endpoints)
                         .setTopics(topic)
                         .build());
-                var unused = late.send(GrpcClients.plain(topic, "late"));
+                var _ = late.send(GrpcClients.plain(topic, "late"));
             }
         }
     }
@@ -104,7 +104,7 @@ class FencedSiteTest {
     }
 
     private void consumeByGrpc(GrpcClients clients, ClientConfiguration endpoints, String topic) throws Exception {
-        var unused = clients.opened(GrpcClients.PROVIDER
+        var _ = clients.opened(GrpcClients.PROVIDER
                 .newPushConsumerBuilder()
                 .setClientConfiguration(endpoints)
                 .setConsumerGroup(clients.group("grpc", false, 16))
@@ -121,7 +121,7 @@ class FencedSiteTest {
         producer.setNamesrvAddr(nameServers);
         producer.setInstanceName(GrpcClients.unique("producer"));
         producer.start();
-        AutoCloseable unused = clients.opened((AutoCloseable) producer::shutdown);
+        var _ = clients.opened((AutoCloseable) producer::shutdown);
         return producer;
     }
 
@@ -136,7 +136,7 @@ class FencedSiteTest {
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         });
         consumer.start();
-        AutoCloseable unused = clients.opened((AutoCloseable) consumer::shutdown);
+        var _ = clients.opened((AutoCloseable) consumer::shutdown);
     }
 
     private MqttClient mqttClient(GrpcClients clients, ServerProcess first, ServerProcess second) throws Exception {
@@ -150,7 +150,7 @@ class FencedSiteTest {
         client.setTimeToWait(10_000);
         client.connect(options);
         client.subscribe("meters/#", 1, (name, message) -> byMqtt.add(new String(message.getPayload(), UTF_8)));
-        AutoCloseable unused = clients.opened((AutoCloseable) () -> {
+        var _ = clients.opened((AutoCloseable) () -> {
             client.disconnectForcibly();
             client.close();
         });

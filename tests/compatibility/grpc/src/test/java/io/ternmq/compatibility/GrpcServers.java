@@ -13,7 +13,7 @@ final class GrpcServers implements BeforeAllCallback, ParameterResolver {
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        ServerProcess unused = server(context);
+        var _ = server(context);
     }
 
     @Override

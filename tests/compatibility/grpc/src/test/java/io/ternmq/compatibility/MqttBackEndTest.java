@@ -316,7 +316,7 @@ class MqttBackEndTest {
         var client = new MqttClient(
                 "tcp://127.0.0.1:" + server.mqttPort(), MqttClient.generateClientId(), new MemoryPersistence());
         Waiting.within(TIMEOUT).ignoreExceptions().untilAsserted(client::connect);
-        AutoCloseable unused = clients.opened((AutoCloseable) () -> {
+        var _ = clients.opened((AutoCloseable) () -> {
             client.disconnectForcibly(0, 1, false);
             client.close(true);
         });

@@ -16,7 +16,7 @@ final class RemotingClients {
         producer.setSendMsgTimeout((int) GrpcClients.REQUEST_TIMEOUT.toMillis());
         producer.setMqClientApiTimeout(producer.getSendMsgTimeout());
         producer.start();
-        AutoCloseable unused = clients.opened((AutoCloseable) producer::shutdown);
+        var _ = clients.opened((AutoCloseable) producer::shutdown);
         return producer;
     }
 
@@ -47,7 +47,7 @@ final class RemotingClients {
         consumer.subscribe(topic, "*");
         consumer.registerMessageListener(listener);
         consumer.start();
-        AutoCloseable unused = clients.opened((AutoCloseable) consumer::shutdown);
+        var _ = clients.opened((AutoCloseable) consumer::shutdown);
         return consumer;
     }
 }

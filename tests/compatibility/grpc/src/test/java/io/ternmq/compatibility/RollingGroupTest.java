@@ -168,7 +168,7 @@ class RollingGroupTest {
 
     /** Sends one message after the other; each has another body. */
     private void load(Producer producer, IntFunction<Message> messages) {
-        ScheduledFuture<?> unused = load.scheduleWithFixedDelay(
+        ScheduledFuture<?> _ = load.scheduleWithFixedDelay(
                 () -> {
                     Message message = messages.apply(sent.size());
                     try {
@@ -201,7 +201,7 @@ class RollingGroupTest {
             consumer.registerMessageListener((MessageListenerConcurrently) listener);
         }
         consumer.start();
-        AutoCloseable unused = clients.opened((AutoCloseable) consumer::shutdown);
+        var _ = clients.opened((AutoCloseable) consumer::shutdown);
         return consumer;
     }
 }

@@ -313,7 +313,7 @@ class SeveralShardsTest {
         }
 
         Map<String, List<String>> handled = new ConcurrentHashMap<>();
-        var unused = clients.pushConsumer(group, topic, message -> {
+        var _ = clients.pushConsumer(group, topic, message -> {
             handled.computeIfAbsent(message.getMessageGroup().orElseThrow(), key -> new CopyOnWriteArrayList<>())
                     .add(UTF_8.decode(message.getBody()).toString());
             return ConsumeResult.SUCCESS;
@@ -343,7 +343,7 @@ class SeveralShardsTest {
         }
 
         Map<String, List<String>> handled = new ConcurrentHashMap<>();
-        var unused = clients.pushConsumer(clients.group("ordered", true, 16), topic, message -> {
+        var _ = clients.pushConsumer(clients.group("ordered", true, 16), topic, message -> {
             handled.computeIfAbsent(message.getMessageGroup().orElseThrow(), key -> new CopyOnWriteArrayList<>())
                     .add(UTF_8.decode(message.getBody()).toString());
             return ConsumeResult.SUCCESS;
@@ -377,7 +377,7 @@ class SeveralShardsTest {
     @Test
     void aRequestToATopicOutsideTheFirstShardGetsItsReply() throws Exception {
         String topic = topicOutsideTheFirstShard();
-        var unused = RemotingClients.consumer(
+        var _ = RemotingClients.consumer(
                 clients, clients.group("responders", false, 16), topic, (requests, context) -> {
                     try {
                         remoting.send(MessageUtil.createReplyMessage(requests.get(0), "pong".getBytes(UTF_8)));

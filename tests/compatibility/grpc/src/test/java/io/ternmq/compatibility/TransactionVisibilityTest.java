@@ -160,7 +160,7 @@ class TransactionVisibilityTest {
         server.kill();
         server.startAgain();
         open.commitTransaction();
-        var unused = mqtt("device", received);
+        var _ = mqtt("device", received);
 
         await(Map.of(Protocol.MQTT, received), "beside", "open", "behind");
     }
@@ -285,7 +285,7 @@ class TransactionVisibilityTest {
         var persistent = new MqttConnectOptions();
         persistent.setCleanSession(false);
         Waiting.within(TIMEOUT).ignoreExceptions().untilAsserted(() -> client.connect(persistent));
-        AutoCloseable unused = clients.opened((AutoCloseable) () -> {
+        var _ = clients.opened((AutoCloseable) () -> {
             client.disconnectForcibly(0, 1, false);
             client.close(true);
         });
@@ -310,7 +310,7 @@ class TransactionVisibilityTest {
 
     private KafkaProducer<String, String> producer(Map<String, Object> settings) {
         var producer = new KafkaProducer<>(kafka(settings), new StringSerializer(), new StringSerializer());
-        AutoCloseable unused = clients.opened((AutoCloseable) () -> producer.close(Duration.ZERO));
+        var _ = clients.opened((AutoCloseable) () -> producer.close(Duration.ZERO));
         return producer;
     }
 

@@ -175,7 +175,7 @@ class ExactlyOnceTest {
         expectedBalances.merge(from, -amount, Long::sum);
         expectedBalances.merge(to, amount, Long::sum);
         sent.add(key);
-        var unused = producer.send(new ProducerRecord<>(INPUT, key, from + " " + to + " " + amount));
+        var _ = producer.send(new ProducerRecord<>(INPUT, key, from + " " + to + " " + amount));
     }
 
     private ServerProcess transactionCoordinator(List<ServerProcess> nodes) throws IOException {

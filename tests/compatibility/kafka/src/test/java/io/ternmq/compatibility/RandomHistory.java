@@ -148,7 +148,7 @@ final class RandomHistory implements AutoCloseable {
         }
         for (int i = 0; i < count; i++) {
             String value = random.nextInt(10) == 0 ? null : Integer.toString(sentCount++);
-            var unused = producer.send(
+            var _ = producer.send(
                     new ProducerRecord<>(topic(), keyPrefix + random.nextInt(KEY_COUNT), value),
                     (stored, failed) -> failure.compareAndSet(null, failed));
         }

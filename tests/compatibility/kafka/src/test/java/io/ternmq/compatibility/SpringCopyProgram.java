@@ -40,7 +40,7 @@ final class SpringCopyProgram {
     @KafkaListener(topics = "transfers", groupId = "spring", batch = "true")
     void copy(List<ConsumerRecord<String, String>> transfers) {
         for (ConsumerRecord<String, String> transfer : transfers) {
-            var unused = template.send("spring", transfer.key(), transfer.value());
+            var _ = template.send("spring", transfer.key(), transfer.value());
             if (transfer.key().equals(hangAt)) {
                 new Semaphore(0).acquireUninterruptibly();
             }

@@ -138,7 +138,7 @@ class TransactionReadersTest {
         private void begin(String key, int count, boolean isExpected) {
             producer.beginTransaction();
             for (int i = 0; i < count; i++) {
-                var unused = producer.send(new ProducerRecord<>(name, key, "value"));
+                var _ = producer.send(new ProducerRecord<>(name, key, "value"));
                 if (isExpected) {
                     expected.add("read " + (offset + i) + " " + key);
                 }

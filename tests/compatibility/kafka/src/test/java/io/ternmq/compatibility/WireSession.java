@@ -8,6 +8,7 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,7 @@ final class WireSession implements AutoCloseable {
                 .getMethod("write", response.getClass(), short.class)
                 .invoke(null, response, (short) version);
         flatten("", (JsonNode) json, fields);
-        return fields;
+        return Collections.unmodifiableMap(fields);
     }
 
     static boolean isErrorCode(String path) {

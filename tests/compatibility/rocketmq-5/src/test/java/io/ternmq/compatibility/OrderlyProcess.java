@@ -61,13 +61,13 @@ final class OrderlyProcess implements AutoCloseable {
     /** Ends it without giving it a chance to say goodbye, and notes the last that it told. */
     void kill() throws InterruptedException {
         // unlike the process's own method this leaves what was told to be read
-        boolean unused = process.toHandle().destroyForcibly();
+        var _ = process.toHandle().destroyForcibly();
         awaitEnd();
     }
 
     /** Ends it as an operator would. */
     void stop() throws InterruptedException {
-        boolean unused = process.toHandle().destroy();
+        var _ = process.toHandle().destroy();
         awaitEnd();
     }
 
@@ -126,7 +126,7 @@ final class OrderlyProcess implements AutoCloseable {
     private static void hold(MessageExt message, int heldMs) {
         tell("holds", message);
         try {
-            boolean unused = new CountDownLatch(1).await(heldMs, TimeUnit.MILLISECONDS);
+            var _ = new CountDownLatch(1).await(heldMs, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -31,7 +31,7 @@ class RecallTest {
         SendResult keptSent = producer.send(kept);
         Message last = RocketMqClients.message(topic, "last");
         last.setDelayTimeSec(3);
-        SendResult unused = producer.send(last);
+        var _ = producer.send(last);
 
         assertThat(producer.recallMessage(topic, sent.getRecallHandle())).isEqualTo(sent.getMsgId());
         collected.awaitCount(2);
@@ -50,7 +50,7 @@ class RecallTest {
             for (int i = 0; i < 20; i++) {
                 Message message = RocketMqClients.message(topic, "m" + i);
                 message.setDelayTimeMs(1_000 + 150L * i);
-                SendResult unused = producer.send(message);
+                var _ = producer.send(message);
             }
             server.kill();
             server.startAgain();

@@ -161,7 +161,7 @@ class OrderlyTest {
 
     private static void awaitHeld(int heldMs) {
         try {
-            boolean unused = new CountDownLatch(1).await(heldMs, TimeUnit.MILLISECONDS);
+            var _ = new CountDownLatch(1).await(heldMs, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

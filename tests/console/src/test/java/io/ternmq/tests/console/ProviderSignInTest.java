@@ -65,8 +65,11 @@ class ProviderSignInTest {
     }
 
     private static void request(Page page, String method, String path, String body) {
-        String script = "fetch('api/v1/%s', {method: '%s', body: JSON.stringify(%s)}).then((response) => response.ok)";
-        assertThat(page.eval(script.formatted(path, method, body)).asBoolean())
+
+        assertThat(page.eval(
+                                "fetch('api/v1/%s', {method: '%s', body: JSON.stringify(%s)}).then((response) => response.ok)"
+                                        .formatted(path, method, body))
+                        .asBoolean())
                 .as(path)
                 .isTrue();
     }

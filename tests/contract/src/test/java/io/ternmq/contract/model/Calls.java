@@ -108,7 +108,7 @@ final class Calls extends Part {
             caused.add(isLate ? Row.LATE_REQUEST : Row.LOST_RESPONSE);
             held.add(fault);
             CompletableFuture.delayedExecutor(LATE_MAX_S, TimeUnit.SECONDS).execute(() -> {
-                var unused = fault.release();
+                var _ = fault.release();
             });
         }
         if (result.isUnknown) {

@@ -231,7 +231,7 @@ final class LogCalls extends Part {
     private void stored(List<Message> messages, List<SendReceipt> receipts) {
         IntStream.range(0, messages.size())
                 .boxed()
-                .sorted(Comparator.comparing(index -> receipts.get(index).offset()))
+                .sorted(Comparator.comparingLong(index -> receipts.get(index).offset()))
                 .forEach(index -> stored(messages.get(index), receipts.get(index)));
     }
 

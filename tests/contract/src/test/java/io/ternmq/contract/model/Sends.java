@@ -150,7 +150,7 @@ final class Sends extends Part {
         if (!run.has(Row.SHARDED)) {
             interruptedLists.add(list.stream().map(item -> item.name).collect(Collectors.toSet()));
         }
-        var unused = run.producer().sendAsync(messages(list));
+        var _ = run.producer().sendAsync(messages(list));
     }
 
     void checkInterruptedLists(Set<String> stored) {

@@ -224,7 +224,7 @@ final class Server implements AutoCloseable {
             stepUntil(standby, () -> standby.status().isHealthy());
             CompletableFuture<Promotion.Result> promotion = standby.promote(Promotion.Mode.PLANNED);
             stepUntil(standby, promotion::isDone);
-            Promotion.Result unused = promotion.join();
+            var _ = promotion.join();
         }
         restartIn(directory);
     }

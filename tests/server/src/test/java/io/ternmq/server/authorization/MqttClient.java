@@ -147,14 +147,11 @@ final class MqttClient implements AutoCloseable {
 
     private static void encode(Object[] fields, ByteArrayOutputStream out) {
         for (Object field : fields) {
-            if (field instanceof String text) {
-                encode(new Object[] {text.length() >> 8, text.length(), text.getBytes(UTF_8)}, out);
-            } else if (field instanceof String[] texts) {
-                encode(texts, out);
-            } else if (field instanceof byte[] bytes) {
-                out.writeBytes(bytes);
-            } else {
-                out.write((Integer) field);
+            switch (field) {
+                case String text -> encode(new Object[] {text.length() >> 8, text.length(), text.getBytes(UTF_8)}, out);
+                case String[] texts -> encode(texts, out);
+                case byte[] bytes -> out.writeBytes(bytes);
+                default -> out.write((Integer) field);
             }
         }
     }

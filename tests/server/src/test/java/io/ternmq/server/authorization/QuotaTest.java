@@ -127,7 +127,7 @@ class QuotaTest {
                 case "remoting" ->
                     assertThat(send(remoting(scene), scene.topic, "one")).isZero();
                 case "grpc" -> {
-                    var unused = async(() -> grpcSend(scene)); // the response waits for the rate
+                    var _ = async(() -> grpcSend(scene)); // the response waits for the rate
                 }
                 case "mqtt" -> mqtt(scene, "counted").publish(scene.topic, "one", false);
                 default ->

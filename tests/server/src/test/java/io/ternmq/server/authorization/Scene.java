@@ -88,17 +88,17 @@ final class Scene implements AutoCloseable {
 
     /** Revokes or denies the right under test, or deletes the user, as the case says. */
     void withdraw() {
-        if (right == Right.REVOKED) {
-            server.admin("DELETE", userPath() + revocation, "");
-        } else if (right == Right.USER_DELETED) {
-            server.admin("DELETE", userPath(), "");
-        } else if (right == Right.DENIED) {
-            server.adminKafka
-                    .createAcls(denials)
-                    .all()
-                    .toCompletionStage()
-                    .toCompletableFuture()
-                    .join();
+        switch (right) {
+            case REVOKED -> server.admin("DELETE", userPath() + revocation, "");
+            case USER_DELETED -> server.admin("DELETE", userPath(), "");
+            case DENIED ->
+                server.adminKafka
+                        .createAcls(denials)
+                        .all()
+                        .toCompletionStage()
+                        .toCompletableFuture()
+                        .join();
+            default -> {}
         }
     }
 

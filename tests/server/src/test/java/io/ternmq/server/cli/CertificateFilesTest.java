@@ -75,7 +75,7 @@ final class CertificateFilesTest {
 
     @Test
     void doctorReadsTheFileThatTheServerReads() {
-        int unused = tern.run(
+        var _ = tern.run(
                 "doctor", "--json", "--timeout", "60", "--connect", server.address()); // depends on the machine
 
         assertThat(tern.out()).contains("CN=localhost");

@@ -69,7 +69,7 @@ final class CertificateRenewalTest {
                     .contains("the server's certificate expired on")
                     .doesNotContain("start the server");
 
-            int unused = tern.run("health", "--timeout=60", "--connect=" + server.address());
+            var _ = tern.run("health", "--timeout=60", "--connect=" + server.address());
             assertThat(tern.out()).contains("tls.certificate (CN=mq) expired on");
         }
     }
@@ -80,12 +80,12 @@ final class CertificateRenewalTest {
     }
 
     private void renew(long issuedMs) throws Exception {
-        PemFiles unused = PemFiles.make(folder, "server", issuedMs);
+        var _ = PemFiles.make(folder, "server", issuedMs);
     }
 
     private void awaitHealth(ServerFixture server, Path trusted, String text) {
         await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
-            int unused = tern.run("health", "--trust=" + trusted, "--timeout=60", "--connect=" + server.address());
+            var _ = tern.run("health", "--trust=" + trusted, "--timeout=60", "--connect=" + server.address());
             assertThat(tern.out()).as(tern::err).contains(text);
         });
     }

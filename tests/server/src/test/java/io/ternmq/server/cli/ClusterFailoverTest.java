@@ -187,7 +187,7 @@ class ClusterFailoverTest {
     void noPortRefusesAClientDuringALeadershipTransfer() throws Exception {
         try (var cluster = new DocumentedCluster(directory, 1)) {
             for (int node = 1; node <= 3; node++) {
-                TestNode unused = cluster.start(
+                var _ = cluster.start(
                         documented(START).get(node - 1) + " --set mqtt.port=" + (cluster.port(node) + MQTT_ABOVE));
             }
             cluster.check();
@@ -252,7 +252,7 @@ class ClusterFailoverTest {
         try (var cluster = new DocumentedCluster(directory, 1)) {
             // The rejections name the followers, so node 1 has to stay the leader.
             for (String command : documented(START).subList(0, 3)) {
-                TestNode unused = cluster.start(command + " --set cluster.election-timeout=5s");
+                var _ = cluster.start(command + " --set cluster.election-timeout=5s");
             }
             cluster.transferTo(1);
             cluster.check();

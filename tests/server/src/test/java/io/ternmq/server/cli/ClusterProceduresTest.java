@@ -152,7 +152,7 @@ class ClusterProceduresTest {
                     DocumentedCluster.erase(cluster.data(2).resolve("cluster/raft"));
                     Files.delete(cluster.data(2).resolve("cluster/node"));
                     Files.writeString(joining, unfinished);
-                    TestNode unused = cluster.restart(1);
+                    var _ = cluster.restart(1);
                     cluster.restart(2).awaitReady();
                 }
                 cluster.check();
@@ -274,7 +274,7 @@ class ClusterProceduresTest {
             ServerFixture.start(cluster.data(1)).close();
             ServerFixture.start(cluster.data(2)).close();
             for (String command : documented(START).subList(0, 3)) {
-                TestNode unused = cluster.start(command);
+                var _ = cluster.start(command);
             }
             for (int node = 1; node <= 3; node++) {
                 assertThat(cluster.node(node).awaitFailure())

@@ -89,7 +89,7 @@ class ClusterRecoveryTest {
             cluster.restart(2);
             cluster.restart(3);
             DocumentedCluster.patiently().during(Duration.ofSeconds(4)).until(() -> {
-                int unused = cluster.run("tern cluster remove " + address(1) + " --node " + address(2));
+                var _ = cluster.run("tern cluster remove " + address(1) + " --node " + address(2));
                 return cluster.output().contains("no leader: 2 of 3 nodes respond");
             });
             cluster.restart(1).awaitReady();

@@ -91,8 +91,7 @@ class ClusterResumeTest {
         try (var cluster = DocumentedCluster.forked(directory, shards)) {
             List<String> commands = documented("## Start a cluster");
             for (int node = 1; node <= 3; node++) {
-                TestNode unused =
-                        cluster.start(commands.get(node - 1) + " --set mqtt.port=" + (cluster.port(node) + MQTT_ABOVE));
+                var _ = cluster.start(commands.get(node - 1) + " --set mqtt.port=" + (cluster.port(node) + MQTT_ABOVE));
             }
             cluster.check();
             for (String topic : List.of("own", "web")) {
@@ -137,7 +136,7 @@ class ClusterResumeTest {
 
     private Flow own(TernMQ producer, TernMQ consumer) {
         var flow = new Flow();
-        var unused = consumer.consumer("own")
+        var _ = consumer.consumer("own")
                 .ordered()
                 .startAt(StartAt.EARLIEST)
                 .on("own", message -> flow.received(message.text()))

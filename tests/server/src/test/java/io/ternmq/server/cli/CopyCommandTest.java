@@ -228,7 +228,7 @@ class CopyCommandTest {
                 administer(
                         mq,
                         admin -> admin.groups().put("billing", new GroupAdmin.Change(null, null, null, 5, null, null)));
-                List<ReceivedMessage> unused = billing.read(11, PATIENCE);
+                var _ = billing.read(11, PATIENCE);
                 billing.commit();
                 unread = drain(billing);
             }

@@ -125,7 +125,7 @@ class DlqCommandsTest {
                 default -> billing.concurrency(1);
             }
             billing.on(way, order -> {
-                        String unused = order.property("REDRIVEN_FROM").orElseThrow();
+                        var _ = order.property("REDRIVEN_FROM").orElseThrow();
                         billed.add(order.topic() + " " + order.keys() + " " + order.attempt() + " " + order.text());
                     })
                     .start();

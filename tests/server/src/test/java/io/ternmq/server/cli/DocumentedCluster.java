@@ -93,7 +93,7 @@ final class DocumentedCluster implements AutoCloseable {
     void follow(String text) throws Exception {
         for (String command : documented(text)) {
             if (command.startsWith("tern server")) {
-                TestNode unused = start(command);
+                var _ = start(command);
             } else {
                 awaitReady();
                 succeed(command);

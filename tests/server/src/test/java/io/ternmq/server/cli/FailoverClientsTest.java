@@ -210,7 +210,7 @@ class FailoverClientsTest {
                 var kafka =
                         producer(Map.of("bootstrap.servers", "127.0.0.1:" + (port - 5) + ",127.0.0.1:" + (other - 5)));
                 MqttPackets device = connect("device")) {
-            var unused = consumer.consumer("billing")
+            var _ = consumer.consumer("billing")
                     .startAt(StartAt.EARLIEST)
                     .on("orders", message -> received.add(message.text()))
                     .start();
@@ -257,7 +257,7 @@ class FailoverClientsTest {
         tern.succeed("backup " + folder.resolve(backup));
         for (String command : List.of("health", "doctor")) {
             DocumentedCluster.patiently().untilAsserted(() -> {
-                int unused = tern.alone(command, "--connect", server.address());
+                var _ = tern.alone(command, "--connect", server.address());
                 assertThat(tern.out()).contains("a standby was promoted").doesNotContain("connect to the other site");
             });
         }

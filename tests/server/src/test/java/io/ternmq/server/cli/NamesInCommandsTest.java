@@ -75,8 +75,7 @@ class NamesInCommandsTest {
                             order -> {
                                 if (order.text().equals("first")) {
                                     seen.add(order.topic() + order.keys());
-                                    String unused =
-                                            order.property("REDRIVEN_FROM").orElseThrow();
+                                    var _ = order.property("REDRIVEN_FROM").orElseThrow();
                                 }
                             })
                     .start();

@@ -161,7 +161,7 @@ class ProgramTest {
                     for (JsonNode message : post(client, api + "groups/archive/take?topic=scans&lease=1h&wait=1s")
                             .path("items")) {
                         ids.add(message.findValue("id").asText());
-                        var unused = post(
+                        var _ = post(
                                 client, api + "leases/" + message.get("lease").asText() + "/acknowledge");
                     }
                     return ids.size() == count;

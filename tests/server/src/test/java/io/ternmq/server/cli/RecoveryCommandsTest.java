@@ -316,7 +316,7 @@ class RecoveryCommandsTest {
     void aCopyNamesCorruptMessagesAsTheCauseOfItsDifference() throws Exception {
         Path backups = folder.resolve("backups");
         try (var server = ServerFixture.start(folder.resolve("old"))) {
-            List<String> unused = publish(server, "body-", 3);
+            var _ = publish(server, "body-", 3);
             new ServerCommands(server.address()).succeed("backup " + backups);
         }
         try (var parts = Files.newDirectoryStream(backups, "*-log-*.part")) {

@@ -105,7 +105,7 @@ class StandbyTailTest {
                 mq.send(job("fired", "fired on the old site", Duration.ofMillis(100)));
                 mq.send(job("both", "old site", WEEK));
                 mq.send(job("fired-on-new", "old site", WEEK));
-                var unused = mq.cancel("jobs", "cancelled");
+                var _ = mq.cancel("jobs", "cancelled");
                 for (String id : List.of("moved", "plain-moved", "plain-moved-twice")) {
                     tern.succeed("timer move jobs " + id + " --delay 7d");
                 }
@@ -164,7 +164,7 @@ class StandbyTailTest {
     }
 
     private static void setWritable(TernMQ mq, boolean isWritable) {
-        var unused = EngineMQ.engineOf(mq)
+        var _ = EngineMQ.engineOf(mq)
                 .serverAdmin()
                 .topics()
                 .put("closed", new TopicAdmin.Change(null, null, null, null, isWritable, null));

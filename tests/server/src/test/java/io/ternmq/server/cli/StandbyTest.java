@@ -61,7 +61,7 @@ class StandbyTest {
     }
 
     private static void awaitBody(InProcessStandby standby, ServerFixture server, String body) {
-        Instant unused = send(server, body);
+        var _ = send(server, body);
         Instant after = Instant.now().plusMillis(1);
         DocumentedCluster.patiently().until(() -> Instant.now().isAfter(after));
         new ServerCommands(server.address()).succeed("pub marks --body mark");
@@ -113,7 +113,7 @@ class StandbyTest {
 
             DocumentedCluster.patiently()
                     .untilAsserted(() -> assertThat(problems(first)).contains("backup-behind"));
-            Instant unused = send(first, "during");
+            var _ = send(first, "during");
 
             Files.delete(store);
             Files.move(away, store, REPLACE_EXISTING);
@@ -133,7 +133,7 @@ class StandbyTest {
                 awaitBody(second, first, "one");
                 awaitBody(third, first, "two");
                 new ServerCommands(first.address()).succeed("sub orders --group billing --from earliest --count 2");
-                Instant unused = send(first, "three");
+                var _ = send(first, "three");
                 try (TernMQ mq = TernMQ.at("tern://" + first.address()).open();
                         var audit = mq.receiver("audit", "orders")
                                 .startAt(StartAt.EARLIEST)
@@ -178,7 +178,7 @@ class StandbyTest {
                 }
             }
             try (var first = ServerFixture.start(folder.resolve("a"), continuous())) {
-                Instant unused = send(first, "late"); // the server is still claiming its rounds when it is stopped
+                var _ = send(first, "late"); // the server is still claiming its rounds when it is stopped
             }
 
             try (var rolledBack = ServerFixture.start(snapshot, continuous())) {
@@ -203,14 +203,14 @@ class StandbyTest {
             }
             try (var cutOff = ServerFixture.start(folder.resolve("a"));
                     TernMQ mq = TernMQ.open("tern://" + cutOff.address())) {
-                Instant unused = send(cutOff, "lost");
+                var _ = send(cutOff, "lost");
                 mq.send(Message.to("orders")
                         .body("later")
                         .delay(Duration.ofHours(1))
                         .replacing("job-1"));
             }
             assertThat(second.promote("")).isFalse();
-            Instant unused = send(second.server(), "new");
+            var _ = send(second.server(), "new");
 
             try (var returned = ServerFixture.start(folder.resolve("a"), continuous())) {
                 assertThat(returned.state().contains(SiteFence.KEY)).isTrue();

@@ -58,7 +58,7 @@ public interface TestNode {
 
         @Override
         public void awaitReady() throws Exception {
-            var unused = server.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            var _ = server.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
 
         @Override

@@ -31,7 +31,7 @@ final class Bystanders implements AutoCloseable {
                 sessions.add(session);
                 session.exchange("hello");
                 session.settle();
-                var unused = threads.scheduleWithFixedDelay(
+                var _ = threads.scheduleWithFixedDelay(
                         () -> exchange(bystander, session, latencies), pauseMs, pauseMs, TimeUnit.MILLISECONDS);
             }
         } catch (Exception | AssertionError notArrived) {
@@ -53,7 +53,7 @@ final class Bystanders implements AutoCloseable {
     private void stop() throws IOException {
         threads.shutdown();
         try {
-            boolean unused = threads.awaitTermination(3, TimeUnit.MINUTES);
+            var _ = threads.awaitTermination(3, TimeUnit.MINUTES);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -65,6 +65,6 @@ final class Bystanders implements AutoCloseable {
     @Override
     public void close() throws IOException {
         stop();
-        boolean unused = failure.getNow(true);
+        var _ = failure.getNow(true);
     }
 }

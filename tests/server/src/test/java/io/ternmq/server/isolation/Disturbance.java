@@ -40,7 +40,7 @@ final class Disturbance implements AutoCloseable {
         }
         inFullSwing.complete(true);
         if (!stops) {
-            var unused = thread.scheduleWithFixedDelay(() -> next(step), 0, PAUSE_MS, TimeUnit.MILLISECONDS);
+            var _ = thread.scheduleWithFixedDelay(() -> next(step), 0, PAUSE_MS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -74,7 +74,7 @@ final class Disturbance implements AutoCloseable {
         thread.shutdownNow();
         host.close();
         try {
-            boolean unused = thread.awaitTermination(1, TimeUnit.MINUTES);
+            var _ = thread.awaitTermination(1, TimeUnit.MINUTES);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

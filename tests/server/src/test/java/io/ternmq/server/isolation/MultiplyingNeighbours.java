@@ -270,7 +270,7 @@ final class MultiplyingNeighbours {
                 call.sendMessage(Requests.receive(name, name, 60));
                 call.halfClose();
             }
-            var unused = MessagingServiceGrpc.newBlockingStub(channel).sendMessage(Requests.message(name + "-x", "x"));
+            var _ = MessagingServiceGrpc.newBlockingStub(channel).sendMessage(Requests.message(name + "-x", "x"));
             return !hasEnded.get();
         };
     }

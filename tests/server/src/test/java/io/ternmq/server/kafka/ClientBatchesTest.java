@@ -120,7 +120,7 @@ class ClientBatchesTest {
                     IntStream.range(0, 12 * batchCount).mapToObj(i -> "m" + i).toList();
             try (var producer = server.producer("compression.type=lz4", "linger.ms=60000", "batch.size=100000")) {
                 for (int i = 0; i < bodies.size(); i++) {
-                    var unused = producer.send(
+                    var _ = producer.send(
                             new ProducerRecord<>(topic, 0, null, bodies.get(i).getBytes(UTF_8)));
                     if ((i + 1) % batchCount == 0) {
                         producer.flush();
@@ -182,7 +182,7 @@ class ClientBatchesTest {
                     var record =
                             new ProducerRecord<>(topic, (prefix + i % 2).getBytes(UTF_8), ("m" + i).getBytes(UTF_8));
                     record.headers().add(isSplit ? "tern-deliver-at" : "other", "1".getBytes(UTF_8));
-                    var unused = producer.send(record);
+                    var _ = producer.send(record);
                 }
             }
             List<String> all = IntStream.range(0, COUNT).mapToObj(i -> "m" + i).toList();
@@ -191,7 +191,7 @@ class ClientBatchesTest {
                     .isEqualTo(all);
             List<Long> handled = new CopyOnWriteArrayList<>();
 
-            try (Subscription unused = mq.consumer(topic)
+            try (Subscription _ = mq.consumer(topic)
                     .startAt(StartAt.EARLIEST)
                     .ordered()
                     .concurrency(2)
@@ -279,7 +279,7 @@ class ClientBatchesTest {
             mq.admin().putTopic(topic, 1);
             for (int i = 0; i < COUNT; i++) {
                 byte[] key = hasKeys && i >= COUNT / 2 ? new byte[] {'k'} : null;
-                var unused = producer.send(new ProducerRecord<>(topic, key, new byte[] {(byte) i}));
+                var _ = producer.send(new ProducerRecord<>(topic, key, new byte[] {(byte) i}));
             }
             producer.flush();
 
@@ -301,7 +301,7 @@ class ClientBatchesTest {
 
     private List<ReceivedMessage> lease(TernMQ mq) {
         List<ReceivedMessage> all = new CopyOnWriteArrayList<>();
-        try (Subscription unused = mq.consumer(topic)
+        try (Subscription _ = mq.consumer(topic)
                 .startAt(StartAt.EARLIEST)
                 .invisible(PATIENCE)
                 .on(topic, all::add)

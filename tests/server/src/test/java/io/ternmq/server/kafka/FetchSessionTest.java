@@ -107,7 +107,7 @@ class FetchSessionTest {
                     .all()
                     .get();
             for (int partition = 0; partition < 20; partition++) {
-                var unused = producer.send(
+                var _ = producer.send(
                         new ProducerRecord<>(topic, partition, null, new byte[partition == large ? 20_000 : 1]));
             }
             producer.flush();

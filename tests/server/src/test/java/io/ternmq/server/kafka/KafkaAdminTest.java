@@ -269,7 +269,7 @@ class KafkaAdminTest {
         var partition = new TopicPartition("trimmed", 1);
         try (var producer = server.producer("linger.ms=100")) {
             for (int i = 0; i < 20; i++) {
-                var unused = producer.send(new ProducerRecord<>("trimmed", i % 2, null, new byte[1]));
+                var _ = producer.send(new ProducerRecord<>("trimmed", i % 2, null, new byte[1]));
             }
         }
 
@@ -292,7 +292,7 @@ class KafkaAdminTest {
         Map<TopicPartition, RecordsToDelete> wanted = new HashMap<>();
         try (var producer = server.producer()) {
             for (int i = 0; i < 36; i++) {
-                var unused = producer.send(new ProducerRecord<>("repartition", i % 6, null, new byte[1]));
+                var _ = producer.send(new ProducerRecord<>("repartition", i % 6, null, new byte[1]));
                 wanted.put(new TopicPartition("repartition", i % 6), RecordsToDelete.beforeOffset(i % 6 + 2));
             }
         }
@@ -359,7 +359,7 @@ class KafkaAdminTest {
         var broker = new ConfigResource(
                 ConfigResource.Type.BROKER,
                 admin.describeCluster().controller().get().idString());
-        Uuid unused = create(topic.name(), 1);
+        var _ = create(topic.name(), 1);
         var change =
                 new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
         admin.incrementalAlterConfigs(Map.of(group, List.of(change))).all().get();

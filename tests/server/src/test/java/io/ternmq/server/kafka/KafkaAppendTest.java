@@ -194,7 +194,7 @@ class KafkaAppendTest {
         try (var producer = server.producer();
                 Admin admin = Admin.create(server.clientSettings())) {
             for (long timestamp : timestamps) {
-                var unused = producer.send(new ProducerRecord<>("times", 0, timestamp, null, new byte[1]));
+                var _ = producer.send(new ProducerRecord<>("times", 0, timestamp, null, new byte[1]));
             }
             producer.flush();
 

@@ -62,7 +62,7 @@ class KafkaErrorsTest {
         List<Class<?>> failures = new CopyOnWriteArrayList<>();
         try (var producer = server.producer("linger.ms=60000", "compression.type=gzip")) {
             for (var record : List.of(valid, invalid, valid)) {
-                var unused = producer.send(record, (stored, failure) -> failures.add(failure.getClass()));
+                var _ = producer.send(record, (stored, failure) -> failures.add(failure.getClass()));
             }
             producer.flush();
         }

@@ -65,7 +65,7 @@ class KafkaFetchTest {
             create(server, 1, "compact");
             var partition = new TopicPartition("table", 0);
             for (int i = 0; i < 3_000; i++) {
-                var unused = producer.send(new ProducerRecord<>("table", new byte[] {1}, new byte[1]));
+                var _ = producer.send(new ProducerRecord<>("table", new byte[] {1}, new byte[1]));
             }
             await().atMost(Duration.ofMinutes(2))
                     .pollInterval(Duration.ofMillis(500))
@@ -174,7 +174,7 @@ class KafkaFetchTest {
             create(server, 1, "delete");
             var update = new ProducerRecord<>("table", new byte[] {'k'}, new byte[1]);
             for (int i = 0; i < 80_000; i++) {
-                var unused = plain.send(update);
+                var _ = plain.send(update);
             }
             plain.flush();
             transactional.initTransactions();
@@ -183,7 +183,7 @@ class KafkaFetchTest {
                 transactional.send(update).get();
                 transactional.commitTransaction();
             }
-            var unused = plain.send(new ProducerRecord<>("table", "removed for its missing key".getBytes(UTF_8)));
+            var _ = plain.send(new ProducerRecord<>("table", "removed for its missing key".getBytes(UTF_8)));
             plain.flush();
             compactAtOnce(server);
 

@@ -344,6 +344,7 @@ class KafkaGroupsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     void metadataEndsWithTheOffsetItsGroupAndItsTopic(int shards) throws Exception {
         Installation at = withTopic(shards);
         Map<TopicPartition, OffsetAndMetadata> annotated = annotatedOffsets();
@@ -447,7 +448,7 @@ class KafkaGroupsTest {
                                     .mapToLong(OffsetAndMetadata::offset)
                                     .sum()
                             == 20);
-            try (var unused = at.mq.consumer(group)
+            try (var _ = at.mq.consumer(group)
                     .on(topic, message -> received.add(new String(message.body(), UTF_8)))
                     .start()) {
                 sent.addAll(send(at.setup, 20, 200));

@@ -177,8 +177,7 @@ class KafkaProduceFetchTest {
         }
         var received = new CompletableFuture<ReceivedMessage>();
 
-        try (var unused =
-                mq.consumer("billing").on("from.kafka", received::complete).start()) {
+        try (var _ = mq.consumer("billing").on("from.kafka", received::complete).start()) {
             ReceivedMessage message = received.get(1, TimeUnit.MINUTES);
             assertThat(message.keys()).containsExactly("order 42");
             assertThat(message.tag()).contains("new");

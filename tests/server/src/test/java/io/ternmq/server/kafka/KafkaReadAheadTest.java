@@ -106,7 +106,7 @@ class KafkaReadAheadTest {
     private void send(int from, int to, String... settings) {
         try (var producer = server.producer(settings)) {
             for (int offset = from; offset < to; offset++) {
-                var unused = producer.send(new ProducerRecord<>(TOPIC, value(offset)));
+                var _ = producer.send(new ProducerRecord<>(TOPIC, value(offset)));
             }
         }
     }

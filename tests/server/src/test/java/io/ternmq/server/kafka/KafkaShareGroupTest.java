@@ -94,7 +94,7 @@ class KafkaShareGroupTest {
         try (var producer = to.producer()) {
             int partitions = producer.partitionsFor(topic).size();
             for (int i = 0; i < values.size(); i++) {
-                var unused = producer.send(new ProducerRecord<>(
+                var _ = producer.send(new ProducerRecord<>(
                         topic, i % partitions, null, values.get(i).getBytes(UTF_8)));
             }
         }
@@ -455,7 +455,7 @@ class KafkaShareGroupTest {
                 String tenant = i % 100 == 99 ? "small" : "big";
                 var record = new ProducerRecord<byte[], byte[]>("fair", (tenant + i).getBytes(UTF_8));
                 record.headers().add("schema", new byte[] {0, -1}).add("tenant", tenant.getBytes(UTF_8));
-                var unused = producer.send(record);
+                var _ = producer.send(record);
             }
         }
         try (TernMQ tern = PatientClient.open(server.url());
@@ -491,7 +491,7 @@ class KafkaShareGroupTest {
             for (int i = 0; i < 900; i++) {
                 var record = new ProducerRecord<byte[], byte[]>("turns", new byte[1]);
                 record.headers().add("tenant", ("t" + i / 300).getBytes(UTF_8));
-                var unused = producer.send(record);
+                var _ = producer.send(record);
             }
         }
         try (TernMQ tern = PatientClient.open(server.url());

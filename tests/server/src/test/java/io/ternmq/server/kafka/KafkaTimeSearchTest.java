@@ -32,7 +32,7 @@ class KafkaTimeSearchTest {
                     .all()
                     .get();
             for (int i = 0; i < times.length; i++) {
-                var unused = producer.send(
+                var _ = producer.send(
                         new ProducerRecord<>("events", 0, times[i], null, new byte[i < 700 ? 5_000 : 10]));
             }
             producer.flush();

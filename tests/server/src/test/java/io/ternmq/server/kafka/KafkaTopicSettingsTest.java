@@ -179,7 +179,7 @@ class KafkaTopicSettingsTest {
             }
             try (var producer = cluster.producer()) {
                 for (int i = 0; i < 100; i++) {
-                    var unused = producer.send(
+                    var _ = producer.send(
                             new ProducerRecord<>("table", new byte[] {(byte) (i % 2)}, i == 99 ? null : new byte[1]));
                 }
             }

@@ -99,7 +99,7 @@ class KafkaTransactionCoordinatorTest {
         producer.beginTransaction();
         for (String value : values) {
             partitions.forEach(partition -> {
-                var unused = producer.send(record(partition.partition(), value));
+                var _ = producer.send(record(partition.partition(), value));
             });
         }
         producer.flush();

@@ -39,7 +39,7 @@ record ToolCalls(KafkaSetup setup, Admin admin, String name) {
                 .get();
         try (var producer = setup.producer()) {
             for (int i = 0; i < RECORDS; i++) {
-                var unused = producer.send(new ProducerRecord<>(name, 1, null, new byte[RECORD_BYTES]));
+                var _ = producer.send(new ProducerRecord<>(name, 1, null, new byte[RECORD_BYTES]));
             }
         }
         admin.alterConsumerGroupOffsets(name, Map.of(filled(), new OffsetAndMetadata(4)))

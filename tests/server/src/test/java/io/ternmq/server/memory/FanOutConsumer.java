@@ -29,7 +29,7 @@ import java.util.concurrent.CyclicBarrier;
 /** A consumer of one large message. Most discard its bytes, so that hundreds of them fit into a test's heap. */
 enum FanOutConsumer {
     MQTT(-4, 600) {
-        /** Does not reconnect, because a subscriber that reads must stay connected. */
+        // Does not reconnect, because a subscriber that reads must stay connected.
         @Override
         void receive(int port, String name, CyclicBarrier start) throws Exception {
             try (var device = MqttSocket.connected(port, name, MqttSocket.NONE)) {

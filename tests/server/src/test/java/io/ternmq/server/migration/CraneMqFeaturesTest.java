@@ -117,7 +117,7 @@ class CraneMqFeaturesTest {
                 })
                 .open()
                 .send(Message.to("hooks").body("x"));
-        try (var unused = mq.consumer("hooked")
+        try (var _ = mq.consumer("hooked")
                 .intercept((group, messages, next) -> {
                     events.add("before");
                     next.proceed();
@@ -238,7 +238,7 @@ class CraneMqFeaturesTest {
     void aGrayReleaseGetsItsMessagesAndLeavesNoneBehind() {
         mq.admin().putTopic("gray", 2);
         List<String> handled = new CopyOnWriteArrayList<>();
-        try (var unused = mq.consumer("released")
+        try (var _ = mq.consumer("released")
                 .on("gray", message -> handled.add("base " + message.text()))
                 .start()) {
             try (var unusedGray = mq.consumer("released")

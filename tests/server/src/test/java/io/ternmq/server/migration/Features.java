@@ -50,7 +50,7 @@ final class Features {
     /** Consumes in the group until the expected bodies have arrived. */
     static void assertConsumed(TernMQ mq, String topic, String group, List<String> expected) {
         List<String> bodies = new CopyOnWriteArrayList<>();
-        try (var unused = mq.consumer(group)
+        try (var _ = mq.consumer(group)
                 .on(topic, message -> bodies.add(message.text()))
                 .start()) {
             await().untilAsserted(() -> assertThat(bodies).containsExactlyInAnyOrderElementsOf(expected));
@@ -99,7 +99,7 @@ final class Features {
                 .forEach(body -> keys.forEach(
                         key -> mq.send(Message.to(topic).orderingGroup(key).body(body))));
         Map<String, List<String>> byKey = new ConcurrentHashMap<>();
-        try (var unused = mq.consumer("of-" + topic)
+        try (var _ = mq.consumer("of-" + topic)
                 .ordered()
                 .concurrency(4)
                 .on(
@@ -120,7 +120,7 @@ final class Features {
         mq.send(Message.to("reminders").body("next year").delay(Duration.ofDays(366)));
         mq.send(Message.to("reminders").body("soon").deliverAt(due));
         Map<String, Instant> arrivals = new ConcurrentHashMap<>();
-        try (var unused = mq.consumer("reminder")
+        try (var _ = mq.consumer("reminder")
                 .on("reminders", message -> arrivals.put(message.text(), Instant.now()))
                 .start()) {
             await().untilAsserted(() -> assertThat(arrivals).containsOnlyKeys("soon"));
@@ -134,7 +134,7 @@ final class Features {
     static void failuresAreRetriedAndThenDeadLettered(TernMQ mq, int attempts) {
         mq.send(Message.to("poison").body("bad"));
         List<Integer> seen = new CopyOnWriteArrayList<>();
-        try (var unused = mq.consumer("picky")
+        try (var _ = mq.consumer("picky")
                 .retry(Retry.every(Duration.ofMillis(100)).attempts(attempts))
                 .on("poison", message -> {
                     seen.add(message.attempt());
@@ -158,7 +158,7 @@ final class Features {
                 .forEach((expected, filter) -> {
                     List<String> bodies = new CopyOnWriteArrayList<>();
                     String group = expected.replace(' ', '-');
-                    try (var unused = mq.consumer(group)
+                    try (var _ = mq.consumer(group)
                             .on("mixed", filter, message -> bodies.add(message.text()))
                             .start()) {
                         await().untilAsserted(() -> {
@@ -184,7 +184,7 @@ final class Features {
 
     static void clientsFindTheServerInARegistry(RegistryFixture.Kind kind, Path folder) throws Exception {
         try (RegistryFixture registry = kind.start(folder, null);
-                var unused = ServerFixture.start(folder.resolve("data"), "registry.address=" + registry.address("mq"));
+                var _ = ServerFixture.start(folder.resolve("data"), "registry.address=" + registry.address("mq"));
                 TernMQ mq = connect("tern+" + registry.address("mq"))) {
             mq.producer().timeout(TIMEOUT).open().send(Message.to("found").body("discovered"));
             assertConsumed(mq, "found", "finders", List.of("discovered"));

@@ -129,7 +129,7 @@ class LmqFeaturesTest {
                                 .hasSize(4)
                                 .contains(added));
         nodes.stopLeader();
-        int unused = nodes.leaderPort();
+        var _ = nodes.leaderPort();
         mq.producer()
                 .timeout(Features.TIMEOUT)
                 .attempts(16)

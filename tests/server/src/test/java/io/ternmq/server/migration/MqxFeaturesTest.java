@@ -116,7 +116,7 @@ class MqxFeaturesTest {
     void partitionsAreRebalancedWhenAnInstanceJoinsAndLeaves() {
         mq.admin().putTopic("scaled", 4);
         Map<String, Integer> owned = new ConcurrentHashMap<>();
-        try (var unused = member(mq, "first", owned)) {
+        try (var _ = member(mq, "first", owned)) {
             try (TernMQ second = TernMQ.at(url).set("beat", "1s").open();
                     var unusedSecond = member(second, "second", owned)) {
                 await().untilAsserted(() -> assertThat(owned).isEqualTo(Map.of("first", 2, "second", 2)));

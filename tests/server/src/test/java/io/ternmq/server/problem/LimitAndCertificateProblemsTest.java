@@ -118,7 +118,7 @@ class LimitAndCertificateProblemsTest {
                 socket.getOutputStream().write(incomplete);
             }
             third.setSoTimeout(1_000);
-            var unused = third.getInputStream().read();
+            var _ = third.getInputStream().read();
         } catch (IOException closedOrWaiting) {
             // The server closes one of the three connections.
         }

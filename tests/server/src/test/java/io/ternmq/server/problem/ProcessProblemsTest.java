@@ -97,7 +97,7 @@ class ProcessProblemsTest {
             try (TernMQ mq = PatientClient.open("tern://127.0.0.1:" + port)) {
                 mq.send(Message.to("orders").body("before"));
                 fsync.hang();
-                var unused = mq.sendAsync(Message.to("orders").body("waits"));
+                var _ = mq.sendAsync(Message.to("orders").body("waits"));
                 views.awaitBegin(WRITES_STALLED);
 
                 fsync.repair();
@@ -148,7 +148,7 @@ class ProcessProblemsTest {
         private HeapFiller() {}
 
         public static void main(String[] args) throws Exception {
-            var unused = Executors.newSingleThreadScheduledExecutor()
+            var _ = Executors.newSingleThreadScheduledExecutor()
                     .scheduleWithFixedDelay(() -> adjust(Files.exists(Path.of(args[0]))), 1, 1, TimeUnit.SECONDS);
             Main.main(Stream.of(args).skip(1).toArray(String[]::new));
         }

@@ -16,7 +16,7 @@ final class Relay implements AutoCloseable {
 
     Relay(int port) throws IOException {
         listener = new ServerSocket(port, 0, InetAddress.getByName(HOST));
-        var unused = threads.submit(() -> {
+        var _ = threads.submit(() -> {
             while (true) {
                 Socket client = listener.accept();
                 var server = new Socket(InetAddress.getLoopbackAddress(), port);
@@ -31,7 +31,7 @@ final class Relay implements AutoCloseable {
     }
 
     private void copy(Socket from, Socket to) {
-        var unused = threads.submit(() -> {
+        var _ = threads.submit(() -> {
             try (to) {
                 return from.getInputStream().transferTo(to.getOutputStream());
             }

@@ -58,7 +58,7 @@ class StoreServerDiskTest {
 
             disk.hang(HangingDisk.Calls.ALL);
             for (int i = 0; i < 6; i++) { // more than any pool of the server has threads
-                var unused = http.client()
+                var _ = http.client()
                         .sendAsync(get(http, "/api/v1/history?figure=lag"), HttpResponse.BodyHandlers.discarding());
             }
             // The server looks at its machine at most once a second.

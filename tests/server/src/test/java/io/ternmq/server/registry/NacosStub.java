@@ -222,9 +222,8 @@ final class NacosStub implements RegistryFixture {
         String id = given.get("ip") + ":" + given.get("port");
         Reply done = isV3 ? v3("ok") : new Reply(200, "ok");
         return switch (request) {
-            case "PUT /nacos/v1/ns/instance/beat" -> {
-                yield json(Map.of("clientBeatInterval", 5_000, "code", instances.containsKey(id) ? 10_200 : 20_404));
-            }
+            case "PUT /nacos/v1/ns/instance/beat" ->
+                json(Map.of("clientBeatInterval", 5_000, "code", instances.containsKey(id) ? 10_200 : 20_404));
             case "POST /nacos/v1/ns/instance", "POST /nacos/v3/client/ns/instance" -> {
                 if (isV3 && "true".equals(given.get("heartBeat"))) {
                     yield instances.containsKey(id)

@@ -169,7 +169,7 @@ class RegistryTest {
                                     settings,
                                     "registry.tls-authorities",
                                     other.certificate().toString()))) {
-                var unused = distrustful.servers(); // starts the lookup, which takes a timeout to fail with ZooKeeper
+                var _ = distrustful.servers(); // starts the lookup, which takes a timeout to fail with ZooKeeper
                 awaitPorts(discovery, 2, 1);
                 // The first lookup may time out on a busy machine, before it is rejected.
                 await().atMost(PATIENCE)

@@ -222,9 +222,9 @@ class RegistryDecoderTest {
     void oneUserCannotTakeAllLookups() {
         registry.hang(true);
         for (int id = 1; id <= SchemaCache.USER_LOOKUPS_MAX + 3; id++) {
-            var unused = decoder.decode(Principal.OWNER, record(id, new byte[0]));
+            var _ = decoder.decode(Principal.OWNER, record(id, new byte[0]));
         }
-        var unused = decoder.decode(new Principal("ada", 0, Role.READER, List.of()), record(99, new byte[0]));
+        var _ = decoder.decode(new Principal("ada", 0, Role.READER, List.of()), record(99, new byte[0]));
         assertThat(limits.get(LimitKind.SCHEMA_LOOKUPS).hits()).isEqualTo(3);
     }
 

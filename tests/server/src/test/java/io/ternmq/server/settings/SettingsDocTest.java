@@ -17,7 +17,42 @@ import org.junit.jupiter.api.Test;
 class SettingsDocTest {
 
     private static final Path PAGE = Path.of("..", "..", "docs", "reference", "settings.md");
-    private static final String HEAD = """
+
+    /** Keys, each with the reason to change it. */
+    private static final List<Map.Entry<String, String>> FIRST = List.of(
+            entry("data.dir", "keep the data on a disk of its own"),
+            entry("server.host", "accept clients from other machines"),
+            entry("server.advertise", "tell clients the name under which they reach this server"),
+            entry("access", "require [logins](../operate/security.md) from the first start"),
+            entry("tls.certificate", "use your own [certificate](../operate/security.md#tls), with `tls.key`"),
+            entry("log.retention-time", "keep messages for a longer or shorter time"),
+            entry("log.retention-size", "limit the disk space of the messages"),
+            entry("topic.auto-create", "reject sends to topics that nobody has created"),
+            entry("backup.destination", "take [backups](../operate/backup.md) regularly"),
+            entry("cluster.nodes", "run a [cluster](../operate/cluster.md)"));
+
+    /** Headings, each with a pattern of its keys. A setting belongs to the first that matches. */
+    private static final List<Map.Entry<String, String>> SUBJECTS = List.of(
+            entry("Server", "(data|feature|logging|store)\\..*|server\\.shards|broker\\.name"),
+            entry("Addresses and ports", "(server|nameserver|broker|external)\\..*|grpc\\.(enabled|port)"),
+            entry("Logins and TLS", "access.*|(audit|oidc|tls|grpc)\\..*"),
+            entry("Storage and retention", "(log|flush)\\..*"),
+            entry("Backups", "(backup|standby)\\..*"),
+            entry("Topics, groups and transactions", "(topic|group|transaction)\\..*"),
+            entry("Connections and memory", "(connection|memory)\\..*"),
+            entry("Cluster", "(cluster|node)\\..*"),
+            entry("Registry", "registry\\..*"),
+            entry("Kafka", "kafka\\..*"),
+            entry("Schema registry", "schema-registry\\..*"),
+            entry("HTTP", "http\\..*"),
+            entry("MQTT", "mqtt\\..*"));
+
+    private static final int LINE_MAX = 118;
+
+    @Test
+    void pageSaysWhatTheCodeSays() throws IOException {
+        List<Setting<?>> left = new ArrayList<>(ServerSetting.all());
+        var text = new StringBuilder("""
         # Settings
 
         ```bash
@@ -90,44 +125,9 @@ class SettingsDocTest {
         An administrator can change the settings marked *live*, also in the console. A change is audited and stored in the
         log, so it survives restarts and reaches every shard and node within about a second. Limits apply to open
         connections too; a lower `connection.count-max` closes none. Embedded queues and `--store` have no such changes.
-        """;
-    /** Keys, each with the reason to change it. */
-    private static final List<Map.Entry<String, String>> FIRST = List.of(
-            entry("data.dir", "keep the data on a disk of its own"),
-            entry("server.host", "accept clients from other machines"),
-            entry("server.advertise", "tell clients the name under which they reach this server"),
-            entry("access", "require [logins](../operate/security.md) from the first start"),
-            entry("tls.certificate", "use your own [certificate](../operate/security.md#tls), with `tls.key`"),
-            entry("log.retention-time", "keep messages for a longer or shorter time"),
-            entry("log.retention-size", "limit the disk space of the messages"),
-            entry("topic.auto-create", "reject sends to topics that nobody has created"),
-            entry("backup.destination", "take [backups](../operate/backup.md) regularly"),
-            entry("cluster.nodes", "run a [cluster](../operate/cluster.md)"));
-
-    /** Headings, each with a pattern of its keys. A setting belongs to the first that matches. */
-    private static final List<Map.Entry<String, String>> SUBJECTS = List.of(
-            entry("Server", "(data|feature|logging|store)\\..*|server\\.shards|broker\\.name"),
-            entry("Addresses and ports", "(server|nameserver|broker|external)\\..*|grpc\\.(enabled|port)"),
-            entry("Logins and TLS", "access.*|(audit|oidc|tls|grpc)\\..*"),
-            entry("Storage and retention", "(log|flush)\\..*"),
-            entry("Backups", "(backup|standby)\\..*"),
-            entry("Topics, groups and transactions", "(topic|group|transaction)\\..*"),
-            entry("Connections and memory", "(connection|memory)\\..*"),
-            entry("Cluster", "(cluster|node)\\..*"),
-            entry("Registry", "registry\\..*"),
-            entry("Kafka", "kafka\\..*"),
-            entry("Schema registry", "schema-registry\\..*"),
-            entry("HTTP", "http\\..*"),
-            entry("MQTT", "mqtt\\..*"));
-
-    private static final int LINE_MAX = 118;
-
-    @Test
-    void pageSaysWhatTheCodeSays() throws IOException {
-        List<Setting<?>> left = new ArrayList<>(ServerSetting.all());
-        var text = new StringBuilder(HEAD.formatted(
-                FIRST.stream().map(SettingsDocTest::row).collect(Collectors.joining()),
-                SUBJECTS.stream().map(subject -> link(subject.getKey())).collect(Collectors.joining("\n"))));
+        """.formatted(
+                        FIRST.stream().map(SettingsDocTest::row).collect(Collectors.joining()),
+                        SUBJECTS.stream().map(subject -> link(subject.getKey())).collect(Collectors.joining("\n"))));
         for (Map.Entry<String, String> subject : SUBJECTS) {
             List<Setting<?>> settings = left.stream()
                     .filter(setting -> setting.key().matches(subject.getValue()))

@@ -122,9 +122,9 @@ public final class ProblemAccess {
     private static Optional<HealthProblem> own(GrantedCall call, HealthProblem problem, int count) {
         String limited = problem.user();
         if (limited != null) {
-            return Optional.of(problem.onNode("")).filter(unused -> call.user().mayViewQuota(limited));
+            return Optional.of(problem.onNode("")).filter(_ -> call.user().mayViewQuota(limited));
         } else if (ProblemKind.SCHEDULE_FAILED.matches(problem)) {
-            var unused = call.granted().schedules().get(problem.subject());
+            var _ = call.granted().schedules().get(problem.subject());
             return Optional.of(problem);
         } else if (ProblemKind.UNDECIDED_TRANSACTIONS.matches(problem)) {
             TransactionAdmin all = call.asOwner().transactions();

@@ -108,7 +108,7 @@ final class HistoryDirectory {
         Long first = files.floorKey(fromMs);
         for (Path file :
                 List.copyOf(files.tailMap(first == null ? fromMs : first, true).values())) {
-            long unused = HistoryFile.read(file, new HistoryFile.Sink() {
+            var _ = HistoryFile.read(file, new HistoryFile.Sink() {
                 private final List<Integer> columns = new ArrayList<>();
                 private int count;
 

@@ -68,7 +68,7 @@ final class HistoryFile {
         }
         if (file.validBytes < Files.size(path)) {
             try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
-                FileChannel unused = channel.truncate(file.validBytes);
+                var _ = channel.truncate(file.validBytes);
             }
         }
         return file;

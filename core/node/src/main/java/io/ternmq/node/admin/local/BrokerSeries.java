@@ -117,6 +117,7 @@ record BrokerSeries(Broker broker) {
      */
     private record Throughput(String labels, long messages, long bytes) {}
 
+    @SuppressWarnings("ReferenceEquality") // the same instance is meant
     private void traffic(MetricFamilies metrics) {
         Traffic traffic = broker.traffic();
         List<Throughput> in = new ArrayList<>();

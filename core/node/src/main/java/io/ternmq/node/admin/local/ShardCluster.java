@@ -51,7 +51,7 @@ final class ShardCluster implements ClusterAdmin {
     }
 
     private void transfer(String address) {
-        var unused = broker.cluster().transferLeadership(address).whenComplete((done, failure) -> {
+        var _ = broker.cluster().transferLeadership(address).whenComplete((done, failure) -> {
             if (failure != null) {
                 LOG.warn("Leadership transfer to {} failed: {}", address, failure.getMessage());
             }
@@ -60,8 +60,7 @@ final class ShardCluster implements ClusterAdmin {
 
     @Override
     public void removeNode(String address) {
-        boolean unused =
-                ShardAccess.awaitChange(broker.cluster().remove(address).thenApply(done -> true));
+        boolean _ = ShardAccess.awaitChange(broker.cluster().remove(address).thenApply(done -> true));
     }
 
     @Override
@@ -105,7 +104,7 @@ final class ShardCluster implements ClusterAdmin {
         }
         StandbyLevel.requireSupport(broker.catalog().table(), level, broker.timeMs());
         FeatureLevel wanted = FeatureLevel.of(level);
-        boolean unused = ShardAccess.await(broker.cluster().requireSupport(wanted));
+        var _ = ShardAccess.await(broker.cluster().requireSupport(wanted));
         LOG.info("Finalizing the upgrade to feature level {}", level);
         return FeatureLevelRecorder.raise(shard.adminExecutor(), wanted);
     }

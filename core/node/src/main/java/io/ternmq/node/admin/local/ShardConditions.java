@@ -17,6 +17,7 @@ import io.ternmq.shard.ShardStats;
 import io.ternmq.shard.SiteFence;
 import io.ternmq.shard.retention.ExpiredCounts;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -48,7 +49,7 @@ record ShardConditions(LocalShard shard, AdminSettings settings) {
                             + (stats.corruptionCount() == 1 ? " range of the log is" : " ranges of the log are")
                             + " unreadable"));
         }
-        return problems;
+        return Collections.unmodifiableList(problems);
     }
 
     /** Returns the problems that are not those of this node's machine. */

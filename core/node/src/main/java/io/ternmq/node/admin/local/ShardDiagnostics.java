@@ -36,7 +36,7 @@ public final class ShardDiagnostics {
 
     /** Throws {@link IllegalArgumentException} if a group cannot have this backoff. Callable from any thread. */
     public static void check(GroupAdmin.Backoff backoff) {
-        var unused = Groups.policy(backoff);
+        var _ = Groups.policy(backoff);
     }
 
     /** Returns the group's position in each readable partition of the topics. Unknown topics are skipped. */

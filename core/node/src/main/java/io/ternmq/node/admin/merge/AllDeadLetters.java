@@ -64,7 +64,7 @@ record AllDeadLetters(ShardCalls calls, LongSupplier clockMs) implements DeadLet
                 throw part.failure();
             }
         }
-        var unused = calls.successful(parts);
+        var _ = calls.successful(parts);
         return parts;
     }
 

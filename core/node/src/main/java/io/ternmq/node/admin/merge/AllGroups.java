@@ -80,7 +80,7 @@ final class AllGroups implements GroupAdmin {
     @Override
     public GroupView delete(String name) {
         GroupView before = get(name);
-        boolean unused = remove(name, true);
+        var _ = remove(name, true);
         return before;
     }
 
@@ -116,7 +116,7 @@ final class AllGroups implements GroupAdmin {
 
     @Override
     public void replace(Settings settings) {
-        boolean unused = groups.put(admin -> {
+        boolean _ = groups.put(admin -> {
             admin.groups().replace(settings);
             return true;
         });
@@ -124,6 +124,6 @@ final class AllGroups implements GroupAdmin {
     }
 
     private void awaitReplication(String name) {
-        boolean unused = groups.awaitReplication(name, admin -> admin.groups().settings(name));
+        boolean _ = groups.awaitReplication(name, admin -> admin.groups().settings(name));
     }
 }

@@ -27,7 +27,7 @@ record AllOffsets(ShardCalls calls) implements OffsetAdmin {
     /** Lets every shard check its offsets before any shard moves. */
     private void check(String group, Target target) {
         if (target.offsets() != null) {
-            Reset unused = preview(group, target);
+            var _ = preview(group, target);
         }
     }
 

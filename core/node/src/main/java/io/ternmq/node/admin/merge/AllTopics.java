@@ -71,7 +71,7 @@ final class AllTopics implements TopicAdmin {
             cursor = Objects.requireNonNullElse(found.next(), "");
             number += cursor.isEmpty() ? 1 : 0;
         }
-        var unused = calls.successful(parts);
+        var _ = calls.successful(parts);
         return new Page<>(items, number < calls.shards().size() ? number + "~" + cursor : null);
     }
 
@@ -158,7 +158,7 @@ final class AllTopics implements TopicAdmin {
     @Override
     public TopicView delete(String name) {
         TopicView before = get(name);
-        boolean unused = remove(name);
+        var _ = remove(name);
         return before;
     }
 
@@ -209,7 +209,7 @@ final class AllTopics implements TopicAdmin {
 
     @Override
     public void replace(Settings settings) {
-        boolean unused = topics.put(admin -> {
+        boolean _ = topics.put(admin -> {
             admin.topics().replace(settings);
             return true;
         });
@@ -224,6 +224,6 @@ final class AllTopics implements TopicAdmin {
     }
 
     private void awaitReplication(String name) {
-        boolean unused = topics.awaitReplication(name, admin -> admin.topics().settings(name));
+        boolean _ = topics.awaitReplication(name, admin -> admin.topics().settings(name));
     }
 }

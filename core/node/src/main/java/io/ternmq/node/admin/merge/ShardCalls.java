@@ -183,7 +183,7 @@ public final class ShardCalls {
     }
 
     void broadcast(Consumer<AdminAreas> change) {
-        var unused = applyEverywhere(admin -> {
+        var _ = applyEverywhere(admin -> {
             change.accept(admin);
             return true;
         });

@@ -54,7 +54,7 @@ final class QueueMeters implements MeterBinder, AutoCloseable {
             thread.setDaemon(true);
             return thread;
         });
-        var unused = timer.scheduleWithFixedDelay(
+        var _ = timer.scheduleWithFixedDelay(
                 this::measure, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 

@@ -55,7 +55,7 @@ final class JavaContractClient implements ProtocolClient {
                         throw new IllegalStateException("the handler failed");
                     }
                 });
-        var unused = (subscription.ordered() ? consumer.ordered() : consumer).start();
+        var _ = (subscription.ordered() ? consumer.ordered() : consumer).start();
     }
 
     @Override

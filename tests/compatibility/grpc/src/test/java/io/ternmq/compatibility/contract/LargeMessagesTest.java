@@ -77,7 +77,7 @@ class LargeMessagesTest {
     @Tag("soak")
     void aClusterReplicatesThem() throws Exception {
         servers = ServerGroup.cluster(3, SETTINGS);
-        int unused = createTopic();
+        var _ = createTopic();
         List<Integer> sent = sendAndReadTheLargest();
 
         servers.restart(Map.of());
@@ -89,7 +89,7 @@ class LargeMessagesTest {
     @Tag("soak")
     void otherProtocolsReceiveAndRetryThemAlsoWithALowerLimit(@TempDir Path backups) throws Exception {
         servers = ServerGroup.standalone(SETTINGS);
-        int unused = createTopic();
+        var _ = createTopic();
         byte[] body = body(NEARLY_LARGEST);
         send(body, "none");
 

@@ -91,7 +91,7 @@ class ClusterKeysTest {
         ClusterKeys former = start(FORMER, true);
         ClusterKeys next = start(NEXT, true);
         afterNextResponse = () -> {
-            Throwable unused = catchThrowable(next::create);
+            Throwable _ = catchThrowable(next::create);
         };
 
         former.createIfShareable();

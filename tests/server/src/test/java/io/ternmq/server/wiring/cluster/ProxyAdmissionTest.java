@@ -38,7 +38,7 @@ class ProxyAdmissionTest {
         connectionsMax.set(Integer.MAX_VALUE);
         assertThat(admitAll(0)).isLessThan(BUDGET_BYTES / ProxyAdmission.CONNECTION_BYTES);
 
-        var unused = client.close();
+        var _ = client.close();
 
         connectionsMax.set(1);
         assertThat(admission.admit(new EmbeddedChannel(), 0)).isTrue();

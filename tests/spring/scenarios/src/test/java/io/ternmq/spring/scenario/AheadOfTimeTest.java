@@ -90,7 +90,7 @@ class AheadOfTimeTest {
                 .groupId("io.ternmq")
                 .artifactId("scenario")
                 .build());
-        var unused = processor.process();
+        var _ = processor.process();
         return processor.hints;
     }
 

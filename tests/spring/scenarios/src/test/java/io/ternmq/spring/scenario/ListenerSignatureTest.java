@@ -193,7 +193,7 @@ class ListenerSignatureTest {
         /** The method that Kotlin compiles {@code suspend fun suspended(body: String): String} to. */
         @TernListener("suspend")
         Object suspended(String body, Continuation<? super String> continuation) {
-            var unused = gate("suspend")
+            var _ = gate("suspend")
                     .whenComplete((value, failure) -> IntrinsicsKt.intercepted(continuation)
                             .resumeWith(failure == null ? value : ResultKt.createFailure(failure)));
             return IntrinsicsKt.getCOROUTINE_SUSPENDED();

@@ -261,7 +261,7 @@ class ListenerTransactionTest {
 
     @BeforeAll
     static void start() {
-        var unused = DatabaseServer.shared(DatabaseKind.POSTGRESQL); // skips the test if there is none
+        var _ = DatabaseServer.shared(DatabaseKind.POSTGRESQL); // skips the test if there is none
         context = SpringApplication.run(
                 Application.class,
                 "--spring.main.web-application-type=none",

@@ -58,7 +58,7 @@ class OutboxModeTest {
 
     @Test
     void oneSettingMakesSendsDelaysAndCancellationsJoinTheTransaction() {
-        var unused = DatabaseServer.shared(DatabaseKind.POSTGRESQL); // skips the test if it is not installed
+        var _ = DatabaseServer.shared(DatabaseKind.POSTGRESQL); // skips the test if it is not installed
         try (var context = new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
                 .run("--ternmq.address=mem:", "--ternmq.transactions=outbox", "--ternmq.metrics.interval=200ms")) {
