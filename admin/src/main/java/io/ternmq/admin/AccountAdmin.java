@@ -193,7 +193,7 @@ public interface AccountAdmin {
     NewToken createToken(String user, String label, @Nullable Instant expiresAt);
 
     /** Returns the deleted token. The id {@link TokenView#SETUP_ID} revokes the setup token for good. */
-    @Audited("token delete")
+    @Audited(value = "token delete", result = "*")
     @Requires(Role.APPLICATION)
     TokenView deleteToken(String id);
 

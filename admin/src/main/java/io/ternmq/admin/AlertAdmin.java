@@ -3,6 +3,9 @@ package io.ternmq.admin;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Active alerts, rules, notification channels and silences. An operation on an unknown name throws. */
@@ -26,7 +29,7 @@ public interface AlertAdmin {
 
     ChannelStatus channel(String name);
 
-    @Audited(value = "alert channel set", parameters = "subject")
+    @Audited(value = "alert channel set", parameters = "subject", result = "*")
     ChannelStatus putChannel(String name, ChannelChange change);
 
     /** Returns what {@link #putChannel} would store, or throws as that would. Changes nothing. */
@@ -52,7 +55,7 @@ public interface AlertAdmin {
             parameters = {"rule", "of", "lasting", "reason"})
     Silence silence(String rule, String subject, Duration lasting, String reason);
 
-    @Audited("alert silence delete")
+    @Audited(value = "alert silence delete", result = "*")
     Silence unsilence(String id);
 
     /** @param subject what the alert is about: the name of a group, topic or schedule, or "server" */
@@ -110,7 +113,17 @@ public interface AlertAdmin {
             @Nullable String from,
             @Nullable List<String> to,
             @Nullable Instant toldAt,
-            @Nullable String problem) {
+            @Nullable String problem)
+            implements Audited.Result {
+        @Override
+        public Map<String, String> auditDetails() {
+            return new TreeMap<>(Map.of(
+                    "kind", kind.name().toLowerCase(Locale.ROOT),
+                    "address", url == null ? to + " by " + host : url,
+                    "hasSecret", Boolean.toString(hasSecret),
+                    "enabled", Boolean.toString(enabled)));
+        }
+
         /** Returns a change that would keep this channel's current settings. */
         public ChannelChange asChange() {
             return new ChannelChange(name, kind, url, null, keyword, enabled, host, port, security, user, from, to);
@@ -120,5 +133,10 @@ public interface AlertAdmin {
     record TestResult(boolean delivered, @Nullable String problem) {}
 
     /** Suppresses the notifications for matching rules and subjects. */
-    record Silence(String id, String rule, String subject, Instant until, String reason) {}
+    record Silence(String id, String rule, String subject, Instant until, String reason) implements Audited.Result {
+        @Override
+        public Map<String, String> auditDetails() {
+            return new TreeMap<>(Map.of("rule", rule, "of", subject));
+        }
+    }
 }

@@ -7,10 +7,13 @@ import org.jspecify.annotations.Nullable;
 public interface AuditAdmin {
     String TOPIC = "TERN_AUDIT";
 
+    /** Stands for the server itself in an entry. No user can have this name. */
+    String SERVER = "(server)";
+
     /**
-     * Returns a page of entries, newest first.
+     * Returns a page of entries, newest first. A page of a search may be empty and still have a next page.
      *
-     * @param text a substring to match; null for all
+     * @param text a substring to match, in any letter case; null for all
      */
     Page<Entry> list(@Nullable String text, Page.Request page);
 

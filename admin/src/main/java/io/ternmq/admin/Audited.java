@@ -15,8 +15,8 @@ public @interface Audited {
 
     /**
      * The names under which the operation's parameters appear in the audit entry, in parameter order. The name {@code
-     * subject} marks the affected resource. The name {@code *} logs each component of a record. A parameter whose name
-     * is empty or not listed is left out of the entry.
+     * subject} marks the affected resource, and so does {@code handle} for a delayed message. The name {@code *} logs
+     * each component of a record. A parameter whose name is empty or not listed is left out of the entry.
      */
     String[] parameters() default {"subject", "*"};
 

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +81,8 @@ public interface DeadLetterAdmin {
      */
     @Audited(
             value = "dlq",
-            parameters = {"subject", "*", "selection"})
+            parameters = {"subject", "*", "selection"},
+            result = "result")
     Step resolve(
             @Name(Name.Of.GROUP) String group,
             Resolution resolution,
@@ -95,7 +97,8 @@ public interface DeadLetterAdmin {
      */
     @Audited(
             value = "dlq",
-            parameters = {"subject", "*", "letters"})
+            parameters = {"subject", "*", "letters"},
+            result = "result")
     Step resolveEach(@Name(Name.Of.GROUP) String group, Resolution resolution, Letters letters);
 
     /**
@@ -105,7 +108,8 @@ public interface DeadLetterAdmin {
      */
     @Audited(
             value = "dlq",
-            parameters = {"subject", "*", "selection", "spans", "*"})
+            parameters = {"subject", "*", "selection", "spans", "*"},
+            result = "*")
     JobAdmin.Job startResolve(
             @Name(Name.Of.GROUP) String group,
             Resolution resolution,
@@ -116,7 +120,8 @@ public interface DeadLetterAdmin {
     /** Deletes the dead letters up to the ends of these spans, including resolved ones, and returns their number. */
     @Audited(
             value = "dlq purge",
-            parameters = {"subject", "spans"})
+            parameters = {"subject", "spans"},
+            result = "purged")
     long purgeWithin(@Name(Name.Of.GROUP) String group, List<Span> spans);
 
     /** Returns a span for each shard, whose count is that of all its dead letters, including resolved ones. */
@@ -137,7 +142,7 @@ public interface DeadLetterAdmin {
     DeadLetter retry(@Name(Name.Of.GROUP) String group, String id, MessageAdmin.Edit edit);
 
     /** Like {@link #startRedrive}, but delivers the dead letters to their own group only. */
-    @Audited("dlq retry")
+    @Audited(value = "dlq retry", result = "*")
     JobAdmin.Job startRetry(@Name(Name.Of.GROUP) String group, Redrive options);
 
     /** Like {@link #redriveAt}, but delivers the dead letters to their own group only. */
@@ -167,7 +172,7 @@ public interface DeadLetterAdmin {
     }
 
     /** Starts a job that redrives many dead letters. Track it through {@link JobAdmin}. */
-    @Audited("dlq redrive")
+    @Audited(value = "dlq redrive", result = "*")
     JobAdmin.Job startRedrive(@Name(Name.Of.GROUP) String group, Redrive redrive);
 
     /**
@@ -193,7 +198,7 @@ public interface DeadLetterAdmin {
     List<JobAdmin.StepOutcome> redriveAt(@Name(Name.Of.GROUP) String group, Batch batch);
 
     /** Like {@link #startRetry} or {@link #startRedrive}. A dead letter outside the scope fails its step. */
-    @Audited("dlq resend")
+    @Audited(value = "dlq resend", result = "*")
     JobAdmin.Job startResend(@Name(Name.Of.GROUP) String group, Scope scope, Redrive options);
 
     /** Like {@link #retryAt} or {@link #redriveAt}. The outcome of a dead letter outside the scope is a problem. */
@@ -203,14 +208,19 @@ public interface DeadLetterAdmin {
     List<JobAdmin.StepOutcome> resendAt(@Name(Name.Of.GROUP) String group, Scope scope, Batch batch);
 
     /** Deletes all of a group's dead letters and returns the previous counts. */
-    @Audited("dlq purge")
+    @Audited(value = "dlq purge", result = "*")
     Summary purge(@Name(Name.Of.GROUP) String group);
 
     /**
      * @param count the retained dead letters
      * @param left the dead letters that are unresolved
      */
-    record Summary(@Name(Name.Of.GROUP) String group, long count, long left) {
+    record Summary(@Name(Name.Of.GROUP) String group, long count, long left) implements Audited.Result {
+        @Override
+        public Map<String, String> auditDetails() {
+            return new TreeMap<>(Map.of("purged", Long.toString(count), "unresolved", Long.toString(left)));
+        }
+
         public Summary merge(Summary other) {
             return new Summary(group, count + other.count, left + other.left);
         }

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** All topics, groups, schedules and alerts as one document, without secrets. */
@@ -19,9 +21,7 @@ public interface DefinitionAdmin {
      * or group keeps its current value, and so does an attribute that is not named; an empty value removes one.
      * A group or schedule that exists is neither paused nor resumed.
      */
-    @Audited(
-            value = "definitions import",
-            parameters = {})
+    @Audited(value = "definitions import", parameters = "subject")
     Imported load(Document document);
 
     /** Throws if {@link #load} would reject one of the topics, groups or schedules. Changes nothing. */
@@ -44,6 +44,19 @@ public interface DefinitionAdmin {
             requireNames("schedules", schedules, ScheduleAdmin.Schedule::name);
             requireNames("alert channels", alertChannels, AlertAdmin.ChannelChange::name);
             requireNames("alert rules", alertRules, AlertRule::name);
+        }
+
+        /** Names the entries, for the audit log. */
+        @Override
+        public String toString() {
+            return Stream.of(
+                            topics.stream().map(each -> "topic " + each.name()),
+                            groups.stream().map(each -> "group " + each.name()),
+                            schedules.stream().map(each -> "schedule " + each.name()),
+                            alertChannels.stream().map(each -> "alert channel " + each.name()),
+                            alertRules.stream().map(each -> "alert rule " + each.name()))
+                    .flatMap(names -> names)
+                    .collect(Collectors.joining(", "));
         }
 
         private static <T> void requireNames(String list, List<T> entries, Function<T, @Nullable String> nameOf) {

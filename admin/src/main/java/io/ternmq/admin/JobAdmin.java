@@ -2,6 +2,8 @@ package io.ternmq.admin;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Long-running operations. Jobs survive neither a restart nor a leader change. */
@@ -15,7 +17,7 @@ public interface JobAdmin {
     List<StepOutcome> outcomes(long id);
 
     /** Stops a job. Completed steps are not undone. */
-    @Audited("job stop")
+    @Audited(value = "job stop", result = "*")
     Job stop(long id);
 
     enum State {
@@ -43,8 +45,15 @@ public interface JobAdmin {
             long failed,
             @Name List<String> failures,
             Instant started,
-            @Name(Name.Of.GROUP) @Nullable String group) {
+            @Name(Name.Of.GROUP) @Nullable String group)
+            implements Audited.Result {
         private static final List<State> PRECEDENCE = List.of(State.RUNNING, State.FAILED, State.STOPPED, State.DONE);
+
+        @Override
+        public Map<String, String> auditDetails() {
+            return new TreeMap<>(
+                    Map.of("job", id + " (" + NameEscaping.unescape(name) + ")", "count", Long.toString(total)));
+        }
 
         public Job merge(Job other) {
             return new Job(

@@ -75,8 +75,11 @@ public interface MessageAdmin {
     @SuppressWarnings("ArrayRecordComponent")
     record Records(byte[] bytes, long nextOffset) {}
 
-    /** @param items oldest first */
-    record Tail(List<MessageView> items, String cursor) {}
+    /**
+     * @param items oldest first
+     * @param isBehind whether more messages are stored after the cursor; false from version 0.5
+     */
+    record Tail(List<MessageView> items, String cursor, boolean isBehind) {}
     /**
      * Changes to apply when a message is resent. A null component is left unchanged.
      *

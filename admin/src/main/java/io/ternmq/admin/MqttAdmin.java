@@ -2,6 +2,7 @@ package io.ternmq.admin;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +45,7 @@ public interface MqttAdmin {
      *
      * @param after the previous result's {@code next}; empty to begin
      */
-    @Audited(value = "mqtt retained delete", parameters = "subject")
+    @Audited(value = "mqtt retained delete", parameters = "subject", result = "*")
     RetainedDeletion deleteRetained(String filter, String after);
 
     /** @param sessions the number of sessions, both connected and offline */
@@ -88,5 +89,10 @@ public interface MqttAdmin {
     record RetainedMessage(String topic, int qos, Instant stored, int bodyBytes, byte[] body) {}
 
     /** @param next the cursor to pass to the next call; null if the deletion is complete */
-    record RetainedDeletion(int deleted, @Nullable String next) {}
+    record RetainedDeletion(int deleted, @Nullable String next) implements Audited.Result {
+        @Override
+        public Map<String, String> auditDetails() {
+            return Map.of("deleted", Integer.toString(deleted));
+        }
+    }
 }

@@ -17,6 +17,7 @@ public interface SettingAdmin {
      * @param source {@code default}, a flag, the name of a file or registry, or {@link #LIVE}
      * @param expected describes the valid values
      * @param warning why the value is probably a mistake, such as a missing unit; null if it is plausible
+     * @param configured the value after a {@link #reset}; null unless the source is {@link #LIVE}
      */
     record SettingView(
             String key,
@@ -25,7 +26,8 @@ public interface SettingAdmin {
             String doc,
             String expected,
             boolean isLive,
-            @Nullable String warning) {}
+            @Nullable String warning,
+            @Nullable String configured) {}
 
     /** Returns the settings of the node that leads the metadata shard, in the order in which they are documented. */
     List<SettingView> list();

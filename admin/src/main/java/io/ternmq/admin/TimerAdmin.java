@@ -39,7 +39,7 @@ public interface TimerAdmin {
     String topicOf(String handle);
 
     /** Throws if the message is no longer waiting. */
-    @Audited("timer cancel")
+    @Audited(value = "timer cancel", parameters = "handle")
     void cancel(String handle);
 
     /**
@@ -50,7 +50,7 @@ public interface TimerAdmin {
      */
     @Audited(
             value = "timer move",
-            parameters = {"subject", "deliverAt"})
+            parameters = {"handle", "deliverAt"})
     void move(String handle, @Nullable Instant deliverAt);
 
     /**

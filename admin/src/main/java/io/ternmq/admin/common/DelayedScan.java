@@ -41,6 +41,17 @@ public final class DelayedScan {
         return new Page<>(found, next);
     }
 
+    /** Keeps the messages that have the text as their id, or as one of their keys. */
+    public static Page<TimedMessage> matching(Page<TimedMessage> page, String text) {
+        var criterion = new SearchRules.Criterion(text, true, true);
+        return new Page<>(
+                page.items().stream()
+                        .filter(timed -> criterion.matches(
+                                timed.message().id(), timed.message().key(), null))
+                        .toList(),
+                page.next());
+    }
+
     /** Calls {@link TimerAdmin#pendingOf}, or filters the messages of all topics if the server is older than 0.6. */
     public static Page<TimedMessage> whole(TimerAdmin timers, String topic, Page.Request request) {
         if (topic.isEmpty()) {

@@ -2,11 +2,13 @@ package io.ternmq.admin.common;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.JobAdmin;
+import io.ternmq.admin.NameEscaping;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
@@ -39,6 +41,7 @@ public final class Jobs implements JobAdmin {
     private final LongSupplier newId;
     private final BiConsumer<String, Throwable> errorLog;
     private final Runnable onTooMany;
+    private volatile AuditLog audit = (_, _, _) -> {};
 
     /**
      * @param clockMs epoch milliseconds
@@ -58,6 +61,16 @@ public final class Jobs implements JobAdmin {
         this.label = label;
         this.threads = threads;
         this.clockMs = clockMs;
+    }
+
+    /** Appends an entry in the server's name. Blocks. */
+    public interface AuditLog {
+        void append(String action, String subject, Map<String, String> details);
+    }
+
+    /** Records how each job ends, because the entry of its start has only what it was meant to do. */
+    public void auditTo(AuditLog log) {
+        audit = log;
     }
 
     /** The work of a job. Called by one admin thread at a time. */
@@ -199,10 +212,33 @@ public final class Jobs implements JobAdmin {
                 errorLog.accept("Job " + id + " failed: " + name, failure);
                 abort(failure.toString());
             } finally {
+                if (next != State.RUNNING) {
+                    auditEnd(view(), next);
+                }
                 state = next;
             }
             if (state == State.RUNNING && !threads.isShutdown()) {
                 var _ = threads.schedule(this::tick, SECOND_MS / TICKS_PER_SECOND, TimeUnit.MILLISECONDS);
+            }
+        }
+
+        private void auditEnd(Job job, State end) {
+            boolean hasFailed = end == State.FAILED || (job.done() == 0 && job.failed() > 0);
+            String outcome = hasFailed
+                    ? "failed: "
+                            + job.failures().stream()
+                                    .reduce((_, later) -> later)
+                                    .map(NameEscaping::unescape)
+                                    .orElse("")
+                    : end.name().toLowerCase(Locale.ROOT);
+            Map<String, String> details = new LinkedHashMap<>(Map.of("outcome", outcome));
+            details.putAll(job.auditDetails());
+            details.put("resolved", Long.toString(job.done()));
+            details.put("rejected", Long.toString(job.failed()));
+            try {
+                audit.append("job end", NameEscaping.unescape(group), details);
+            } catch (RuntimeException failure) {
+                errorLog.accept("Failed to write the end of job " + id + " to the audit log", failure);
             }
         }
 

@@ -61,7 +61,11 @@ public final class MergedScan<T> {
     /** Returns the page. Its cursor is null at the end. */
     public Page<T> page(int limit) {
         List<T> found = take(limit);
-        return new Page<>(found, sources.stream().allMatch(Source::isFinished) ? null : cursor());
+        return new Page<>(found, isFinished() ? null : cursor());
+    }
+
+    public boolean isFinished() {
+        return sources.stream().allMatch(Source::isFinished);
     }
 
     /** Returns up to {@code limit} matching messages; fewer if they are large or the budget is spent. */

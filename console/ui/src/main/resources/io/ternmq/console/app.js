@@ -1,12 +1,12 @@
 // The frame around all pages: menu, search and server status.
 import { createApp, defineComponent, h, nextTick, onUnmounted, ref, watch } from './lib/vue.js';
-import { del, get, server } from './core/api.js';
+import { del, get, Problem, server } from './core/api.js';
 import { listen, problems, stats, useLoaded } from './core/load.js';
 import { route, to } from './core/route.js';
 import { hasRole, seesAny, session } from './core/session.js';
 import { language, number, serverText, setLanguage, t } from './core/text.js';
 import { problemBox } from './parts/basics.js';
-import { Dialog, dismiss, Notice } from './parts/dialog.js';
+import { Dialog, dismiss, Notice, report } from './parts/dialog.js';
 import { Login } from './parts/login.js';
 import { withoutNotices } from './parts/problems.js';
 import { Search } from './parts/search.js';
@@ -135,4 +135,10 @@ function skip(event) {
   document.getElementById('main').focus();
 }
 
-createApp(App).mount('#app');
+const app = createApp(App);
+// Vue passes on what a button's handler throws or rejects with, so that no failure is silent.
+app.config.errorHandler = (failure) => {
+  if (!(failure instanceof Problem)) console.error(failure);
+  report(failure);
+};
+app.mount('#app');

@@ -7,6 +7,7 @@ import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -46,8 +47,12 @@ final class BackupAttempts {
         this.attempts = stored == null ? List.of() : stored.attempts();
     }
 
-    /** @param failure null if the backup is running */
-    synchronized void report(String destination, @Nullable String failure, long nowMs) {
+    /**
+     * @param failure null if the backup is running
+     * @return whether this is a new failure, and not a second report of the last one
+     */
+    synchronized boolean report(String destination, @Nullable String failure, long nowMs) {
+        boolean isNew = failure != null;
         List<BackupAttempt> updated = new ArrayList<>();
         String reason = failure == null ? null : failure.substring(0, Math.min(FAILURE_CHARS_MAX, failure.length()));
         for (BackupAttempt attempt : attempts) {
@@ -55,10 +60,13 @@ final class BackupAttempts {
                 updated.add(attempt);
             } else if (failure == null) {
                 reason = attempt.failureAt(nowMs);
+            } else {
+                isNew = attempt.isRunning() || !Objects.equals(attempt.failureAt(nowMs), reason);
             }
         }
         updated.add(new BackupAttempt(destination, failure == null, nowMs, reason));
         set(updated.subList(Math.max(0, updated.size() - COUNT_MAX), updated.size()));
+        return isNew;
     }
 
     /**

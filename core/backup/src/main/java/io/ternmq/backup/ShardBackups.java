@@ -11,6 +11,7 @@ import io.ternmq.broker.admin.LoggedSettings;
 import io.ternmq.broker.admin.ShardAccess;
 import io.ternmq.log.LogPin;
 import io.ternmq.node.LocalShard;
+import io.ternmq.node.admin.AuditRequest;
 import io.ternmq.node.admin.local.ShardBackupAdmin;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
@@ -321,7 +322,7 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
         try {
             if (problem != null && !site.isFenced()) {
                 LOG.warn("The backup to {} failed: {}", location(), problem);
-                attempts.report(location(), problem, shard.broker().timeMs());
+                recordAttempt(location(), problem);
             }
         } finally {
             synchronized (this) {
@@ -419,7 +420,18 @@ public final class ShardBackups implements ShardBackupAdmin, AutoCloseable {
         if (failure == null && shard.node().router().metadata().isReplicated()) {
             identifyFirstTimeline();
         }
-        attempts.report(destination, failure, shard.broker().timeMs());
+        recordAttempt(destination, failure);
+    }
+
+    private void recordAttempt(String destination, @Nullable String failure) {
+        if (attempts.report(destination, failure, shard.broker().timeMs())) {
+            try {
+                var _ = AuditRequest.ofServer("backup failed", destination, "failed: " + failure)
+                        .appendTo(shard);
+            } catch (RejectedException rejection) {
+                LOG.warn("Failed to write a failed backup to the audit log: {}", rejection.getMessage());
+            }
+        }
     }
 
     /**

@@ -8,7 +8,6 @@ import io.ternmq.Partition;
 import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
 import io.ternmq.admin.MonitorAdmin.Health;
-import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.problem.LimitRules;
 import io.ternmq.admin.problem.Limits;
 import io.ternmq.admin.problem.ProblemList;
@@ -133,7 +132,7 @@ public final class JdbcEngine implements Engine {
     private final RetentionStatus retentionStatus;
     private final AdminParts adminParts;
     private final OutboxParts outboxParts;
-    private @Nullable ServerAdmin serverAdmin;
+    private @Nullable DatabaseAdmin serverAdmin;
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile CompletableFuture<Void> tableCheck = CompletableFuture.completedFuture(null);
 
@@ -284,7 +283,7 @@ public final class JdbcEngine implements Engine {
 
     /** Returns the same admin object each time, because that object tracks the running jobs. */
     @Override
-    public synchronized ServerAdmin serverAdmin() {
+    public synchronized DatabaseAdmin serverAdmin() {
         if (serverAdmin == null) {
             serverAdmin = serverAdmin(Awaiting.DEFAULT);
         }
@@ -296,7 +295,7 @@ public final class JdbcEngine implements Engine {
         DatabaseAdmin.retainAudit(adminParts, Awaiting.DEFAULT, retention);
     }
 
-    ServerAdmin serverAdmin(Duration timeout) {
+    DatabaseAdmin serverAdmin(Duration timeout) {
         return new DatabaseAdmin(adminParts, timeout);
     }
 

@@ -41,6 +41,7 @@ public final class LiveSettings {
     private Map<Setting<?>, String> stored = Map.of();
     private OptionalLong storedRetentionMs = OptionalLong.empty();
     private boolean isLoaded;
+    private volatile ServerConfig withoutChanges;
     private volatile ServerConfig current;
     private volatile LiveLimits limits;
     private volatile List<HealthProblem> doubts;
@@ -49,6 +50,7 @@ public final class LiveSettings {
     public LiveSettings(ServerConfig configured, boolean hasLog) {
         this.hasLog = hasLog;
         this.configured = configured;
+        this.withoutChanges = configured;
         this.current = configured;
         this.limits = LiveLimits.of(configured, false);
         if (configured.isSet(ServerSetting.LOGGING_LEVEL)) {
@@ -183,7 +185,8 @@ public final class LiveSettings {
 
     private void update(boolean isNowLoaded) {
         ServerConfig before = current;
-        ServerConfig after = withStoredRetention(configured);
+        withoutChanges = withStoredRetention(configured);
+        ServerConfig after = withoutChanges;
         for (Map.Entry<Setting<?>, String> entry : stored.entrySet()) {
             try {
                 String text = entry.getKey().type().portable(entry.getValue());
@@ -228,6 +231,9 @@ public final class LiveSettings {
                 setting.doc(),
                 setting.type().expectation(),
                 hasLog && ServerSetting.live().contains(setting),
-                config.warning(setting).orElse(null));
+                config.warning(setting).orElse(null),
+                value.source().equals(SettingAdmin.LIVE)
+                        ? setting.type().shown(withoutChanges.rawValue(setting).text())
+                        : null);
     }
 }

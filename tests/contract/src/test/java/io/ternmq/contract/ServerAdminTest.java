@@ -293,6 +293,8 @@ class ServerAdminTest {
                                 expected.stream().map(ids::get).toList()));
         MessageAdmin.Tail tail = admin.messages().tail(oldestFirst, end, 100);
         assertThat(tail.items()).hasSize(10);
+        assertThat(tail.isBehind()).isFalse();
+        assertThat(admin.messages().tail(oldestFirst, end, 1).isBehind()).isTrue();
         assertThat(admin.messages().tail(oldestFirst, tail.cursor(), 100).items())
                 .isEmpty();
 

@@ -436,6 +436,8 @@ final class HttpContract {
                 .isOne();
         assertThat(api.send("DELETE", "topics/planned?messages-max=0", "").statusCode())
                 .isEqualTo(400);
+        assertThat(api.send("DELETE", "topics/planned?messages-max=1", "").statusCode())
+                .isEqualTo(200);
     }
 
     private void appliedDefinitions() throws Exception {

@@ -3,29 +3,37 @@ import { onUnmounted, reactive, ref, watch } from '../lib/vue.js';
 import { get, server, suspect } from './api.js';
 
 const POLL_MS = 10000;
+const SEARCH_MS = 3000;
+const ENOUGH_MATCHES = 20;
 
 /**
  * Loads with `how(signal)`, and again whenever `key()` changes. The old data stays until the response arrives. With
  * `every`, it also refreshes at that interval in milliseconds while the page is visible; less often for large messages.
+ * Such a refresh passes the data that it follows as a second argument. `every` may be a function.
  */
 export function useLoaded(key, how, { every = 0 } = {}) {
   const state = reactive({ data: null, problem: null, isLoading: false, reload });
   let running = null;
   let timer = 0;
+  let loadedKey;
 
   async function reload({ isQuiet = false } = {}) {
     clearTimeout(timer);
     if (running) running.abort();
     const mine = new AbortController();
     running = mine;
+    const wantedKey = JSON.stringify(key());
     if (!isQuiet) state.isLoading = true;
     try {
-      const data = await how(mine.signal);
+      const data = await how(mine.signal, isQuiet && !state.problem ? state.data : null);
       if (running !== mine) return;
+      loadedKey = wantedKey;
       state.data = data;
       state.problem = null;
     } catch (failure) {
       if (running !== mine || failure.name === 'AbortError') return;
+      // The last known data helps during an outage, but not if it is of another search, or of something that is gone.
+      if (wantedKey !== loadedKey || failure.status === 403 || failure.status === 404) state.data = null;
       if (!server.isLost) state.problem = failure;
     } finally {
       if (running === mine) {
@@ -38,7 +46,8 @@ export function useLoaded(key, how, { every = 0 } = {}) {
 
   function plan() {
     clearTimeout(timer);
-    if (every) timer = setTimeout(() => (document.hidden ? plan() : reload({ isQuiet: true })), every * patience(state.data));
+    const everyMs = typeof every === 'function' ? every() : every;
+    if (everyMs) timer = setTimeout(() => (document.hidden ? plan() : reload({ isQuiet: true })), everyMs * patience(state.data));
   }
 
   watch(key, (now, before) => {
@@ -52,6 +61,20 @@ export function useLoaded(key, how, { every = 0 } = {}) {
     every = 0;
   });
   return state;
+}
+
+/** Loads one page of a search. The server may return few matches and a cursor; it is then continued for a limited time. */
+export async function search(where, query, signal) {
+  const until = Date.now() + SEARCH_MS;
+  const items = [];
+  let undecoded = 0;
+  let page = { next: query.cursor };
+  do {
+    page = await get(where, { ...query, cursor: page.next }, signal);
+    items.push(...page.items);
+    undecoded += page.undecoded ?? 0;
+  } while (page.next && items.length < ENOUGH_MATCHES && Date.now() < until);
+  return { ...page, items, undecoded, paused: Boolean(page.next) && items.length < ENOUGH_MATCHES };
 }
 
 function bytesOf(one) {

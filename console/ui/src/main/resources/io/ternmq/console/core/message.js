@@ -69,7 +69,7 @@ export function editedKey({ key, binary }) {
 export const keyOf = (message) => message.decodedKey?.json ?? rawKeyOf(message);
 
 /** Like keyOf, for a key that is not decoded with its schema. */
-export const rawKeyOf = (message) => editedKey({ binary: message.binary, key: message.key ?? message.properties.__SHARDINGKEY });
+const rawKeyOf = (message) => editedKey({ binary: message.binary, key: message.key ?? message.properties.__SHARDINGKEY });
 
 /** The headers for display, as pairs. They are the own properties, unless those cannot show them all. */
 export function headersOf(message, own) {

@@ -28,18 +28,17 @@ export function to(parts, query = {}) {
   return '#/' + parts.map(encodeURIComponent).join('/') + (text ? '?' + text : '');
 }
 
+/** The route changes at once, so that the page that is left loads nothing more. */
 export function go(parts, query) {
   location.hash = to(parts, query);
+  Object.assign(route, read());
 }
 
 /** Updates query parameters of the current page; empty values are removed. */
 export function change(query, { isStep = true } = {}) {
   const address = to(route.parts, { ...route.query, ...query });
   if (address === to(route.parts, route.query)) return;
-  if (isStep) {
-    location.hash = address;
-  } else {
-    history.replaceState(null, '', address);
-    Object.assign(route, read());
-  }
+  if (isStep) location.hash = address;
+  else history.replaceState(null, '', address);
+  Object.assign(route, read());
 }

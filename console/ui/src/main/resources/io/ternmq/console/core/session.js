@@ -27,3 +27,6 @@ export const seesAny = () => hasRole('reader') || (session.value?.grants || []).
 
 /** Whether the user may retry, redrive and purge the dead letters of this group or, without a name, of any. */
 export const mayRepair = (group) => may('manage', 'group', group) && (hasRole('reader') || may('receive', 'group', group));
+
+/** Whether the user may change the delayed messages, transactions and schedules of this topic or, without a name, of any. */
+export const mayControl = (topic) => may('manage', 'topic', topic) && may('send', 'topic', topic);

@@ -141,7 +141,15 @@ export function duration(seconds) {
   return t(text, { n: Math.round(seconds / size) });
 }
 
-/** The same in a sentence: 41 minutes. */
+/** A duration that was configured, without rounding: 1 min 40 s. */
+export function exactDuration(seconds) {
+  const ms = Math.round(seconds * 1000);
+  const units = [[Infinity, 86400000, phrase('{n} d')], [24, 3600000, phrase('{n} h')], [60, 60000, phrase('{n} min')], [60, 1000, phrase('{n} s')], [1000, 1, phrase('{n} ms')]];
+  const parts = units.map(([count, size, text]) => [Math.floor(ms / size) % count, text]).filter(([n]) => n > 0);
+  return parts.map(([n, text]) => t(text, { n })).join(' ') || duration(0);
+}
+
+/** A rounded duration in a sentence: 41 minutes. */
 export function span(seconds) {
   const steps = [
     [86400 * 2, 86400, phrase('{n} day{n:s}')],
@@ -153,13 +161,25 @@ export function span(seconds) {
   return t(text, { n: Math.round(seconds / size) });
 }
 
-/** The time of day, and the date when it is another day. */
+const CLOCK = { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' };
+
+/** The time of day, the date when it is another day, and the year when it is another year. */
 export function time(iso) {
   if (!iso) return '–';
-  const date = new Date(iso);
-  const isToday = date.toDateString() === new Date().toDateString();
-  const clock = { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' };
-  return format(Intl.DateTimeFormat, isToday ? clock : { month: 'short', day: 'numeric', ...clock }).format(date);
+  const [date, now] = [new Date(iso), new Date()];
+  const day = date.toDateString() !== now.toDateString() && { month: 'short', day: 'numeric' };
+  const year = date.getFullYear() !== now.getFullYear() && { year: 'numeric' };
+  return format(Intl.DateTimeFormat, { ...year, ...day, ...CLOCK }).format(date);
+}
+
+/** Date and time in a time zone, which it names; in the browser's if the browser does not know that one. */
+export function zonedTime(iso, timeZone) {
+  const options = { year: 'numeric', month: 'short', day: 'numeric', ...CLOCK, timeZoneName: 'short' };
+  try {
+    return new Intl.DateTimeFormat(locale(), { ...options, timeZone }).format(new Date(iso));
+  } catch {
+    return format(Intl.DateTimeFormat, options).format(new Date(iso));
+  }
 }
 
 /** Date and time, with milliseconds and time zone. */

@@ -3,9 +3,10 @@ import { defineComponent, h, watch } from '../lib/vue.js';
 import { del, get, path, post, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { route, to } from '../core/route.js';
+import { hasRole } from '../core/session.js';
 import { number, phrase, serverText, t } from '../core/text.js';
 import { button, card, clock, empty, head, mono, tag } from '../parts/basics.js';
-import { ask, say } from '../parts/dialog.js';
+import { act, ask, say } from '../parts/dialog.js';
 import { table } from '../parts/table.js';
 
 const TABS = { now: phrase('Active'), rules: phrase('Rules'), channels: phrase('Notification channels'), silences: phrase('Silences') };
@@ -26,12 +27,11 @@ const METRICS = {
   health: [phrase('Severity of a problem'), ''],
 };
 const KINDS = [['dingtalk', phrase('DingTalk')], ['feishu', phrase('Feishu')], ['wecom', phrase('WeCom')], ['slack', phrase('Slack')], ['email', phrase('Email')], ['webhook', phrase('Webhook')]];
+const ADDRESS = ['kind', 'url', 'host', 'port', 'security', 'user'];
 const SECURITIES = [['starttls', phrase('STARTTLS')], ['tls', phrase('TLS')], ['none', phrase('none')]];
 
-function threshold({ watch, above }) {
-  const [, unit] = METRICS[watch] || [];
-  return number(above) + (unit ? ' ' + t(unit) : '');
-}
+const unitOf = (metric) => (METRICS[metric]?.[1] ? t(METRICS[metric][1]) : '');
+const threshold = (rule) => (number(rule.above) + ' ' + unitOf(rule.watch)).trim();
 
 const status = ({ enabled }) => (enabled ? tag(t('enabled'), 'good') : tag(t('disabled'), 'warn'));
 /** A field that was not edited still holds the server's list, whose items may contain separators. */
@@ -44,6 +44,7 @@ export const Alerts = defineComponent(() => {
   const list = useLoaded(tab, (signal) => (tab() === 'now' ? null : get('alerts/' + tab(), {}, signal)), { every: 10000 });
   watch(tab, () => (list.data = null)); // the rows of one tab do not fit the columns of another
 
+  const isOperator = hasRole('operator');
   const SHOW = { now, rules, channels, silences };
 
   function now() {
@@ -51,8 +52,8 @@ export const Alerts = defineComponent(() => {
       { title: t('Since'), class: 'keep', cell: (alert) => clock(alert.since) },
       { title: t('Description'), class: 'wrap', cell: (alert) => [serverText(alert.text), ' ', alert.silenced && tag(t('silenced'))] },
       { title: t('Rule'), class: 'keep', cell: (alert) => alert.rule },
-      { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (alert) => !alert.silenced
-        && button(t('Silence'), () => silence(alert, alerts.reload), { isSmall: true }) },
+      { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (alert) => isOperator && !alert.silenced
+        && button(t('Silence'), () => silence(alert), { isSmall: true }) },
     ], alerts, {
       key: (alert) => alert.rule + ' ' + alert.subject,
       none: empty(t('No issues'), t('Alerts appear here while a rule is firing, and are sent to the notification channels.')),
@@ -60,41 +61,39 @@ export const Alerts = defineComponent(() => {
   }
 
   function rules() {
-    return card(t('Rules'), button(t('Create rule'), () => editRule(null, list.reload), { isSmall: true }), ...table(t('Rules'), [
+    return card(t('Rules'), isOperator && button(t('Create rule'), () => editRule(null), { isSmall: true }), ...table(t('Rules'), [
       { title: t('Name'), class: 'name', cell: (rule) => rule.name },
       { title: t('Metric'), cell: (rule) => t((METRICS[rule.watch] || [rule.watch])[0]) },
       { title: t('Threshold'), num: true, cell: (rule) => threshold(rule) },
       { title: t('For'), class: 'keep', cell: (rule) => rule.lasting },
       { title: t('Applies to'), class: 'name', cell: (rule) => rule.of.join(', ') || t('All') },
       { title: t('Status'), cell: status },
-      actions((rule) => editRule(rule, list.reload), (rule) => removeRule(rule, list.reload)),
+      actions(editRule, removeRule),
     ], list, { key: (rule) => rule.name }));
   }
 
   function channels() {
-    return card(t('Notification channels'), button(t('Create channel'), () => editChannel(null, list.reload), { isSmall: true }), ...table(t('Notification channels'), [
+    return card(t('Notification channels'), isOperator && button(t('Create channel'), () => editChannel(null), { isSmall: true }), ...table(t('Notification channels'), [
       { title: t('Name'), class: 'name', cell: (channel) => channel.name },
       { title: t('Type'), cell: (channel) => kindName(channel.kind) },
       { title: t('Address'), class: 'wrap', cell: (channel) => mono(channel.url || (channel.to || []).join(', ')) },
       { title: t('Last notified'), class: 'keep', cell: (channel) => clock(channel.toldAt) },
       { title: t('Status'), class: 'wrap', cell: (channel) => (channel.problem ? [tag(t('failed'), 'bad'), ' ', channel.problem] : status(channel)) },
-      actions((channel) => editChannel(channel, list.reload), (channel) => removeChannel(channel, list.reload), (channel) => test(channel, list.reload)),
+      actions(editChannel, removeChannel, test),
     ], list, {
       key: (channel) => channel.name,
-      none: empty(t('No notification channels yet'), t('Send alerts to DingTalk, Feishu, WeCom, Slack, email or a webhook.'), button(t('Create channel'), () => editChannel(null, list.reload), { kind: 'primary' })),
+      none: empty(t('No notification channels yet'), t('Send alerts to DingTalk, Feishu, WeCom, Slack, email or a webhook.'), isOperator && button(t('Create channel'), () => editChannel(null), { kind: 'primary' })),
     }));
   }
 
   function silences() {
-    return card(t('Silences'), button(t('Create silence'), () => silence(null, list.reload), { isSmall: true }), ...table(t('Silences'), [
+    return card(t('Silences'), isOperator && button(t('Create silence'), () => silence(null), { isSmall: true }), ...table(t('Silences'), [
       { title: t('Until'), class: 'keep', cell: (one) => clock(one.until) },
       { title: t('Rule'), class: 'name', cell: (one) => (one.rule === '*' ? t('All') : one.rule) },
       { title: t('Resource'), class: 'name', cell: (one) => (one.subject === '*' ? t('All') : one.subject) },
       { title: t('Reason'), class: 'name', cell: (one) => one.reason },
-      { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (one) => button(t('End now'), async () => {
-        await del(path`alerts/silences/${one.id}`);
-        list.reload();
-      }, { isSmall: true }) },
+      { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (one) => isOperator
+        && button(t('End now'), act(() => del(path`alerts/silences/${one.id}`).then(() => t('The silence has ended'))), { isSmall: true }) },
     ], list, { key: (one) => one.id, none: empty(t('No active silences'), t('A silence suppresses notifications, for example during maintenance.')) }));
   }
 
@@ -107,22 +106,22 @@ export const Alerts = defineComponent(() => {
 });
 
 function actions(edit, remove, onTest) {
-  return { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (one) => [
-    onTest && [button(t('Test'), () => onTest(one), { isSmall: true }), ' '],
+  return { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (one) => hasRole('operator') && [
+    onTest && [button(t('Test'), act(() => onTest(one)), { isSmall: true }), ' '],
     button(t('Edit'), () => edit(one), { isSmall: true }), ' ', button(t('Delete'), () => remove(one), { isSmall: true }),
   ] };
 }
 
-function editRule(rule, done) {
+function editRule(rule) {
   ask({
     title: rule ? t('Edit {name}', rule) : t('Create rule'),
     isWide: true,
     fields: [
       ...(rule ? [] : [{ name: 'name', label: t('Name'), isRequired: true, placeholder: 'billing-lag' }]),
       { name: 'watch', type: 'select', label: t('Metric'), value: rule ? rule.watch : 'lag-messages', options: Object.entries(METRICS).map(([value, [text]]) => [value, t(text)]) },
-      { name: 'above', type: 'number', min: 0, label: t('Threshold'), value: rule ? rule.above : '', hint: t('Leave empty for the default') },
-      { name: 'lasting', label: t('For'), value: rule ? rule.lasting : '5m', placeholder: '5m', hint: t('How long the threshold must be exceeded before the alert fires') },
-      { name: 'repeat', label: t('Repeat interval'), value: rule ? rule.repeat : '4h', placeholder: '4h' },
+      { name: 'above', type: 'number', min: 0, label: t('Threshold'), value: rule ? rule.above : '', unit: ({ watch }) => unitOf(watch), hint: t('Leave empty for the default') },
+      { name: 'lasting', label: t('For'), value: rule ? rule.lasting : '5m', placeholder: '5m', needsUnit: true, hint: t('How long the threshold must be exceeded before the alert fires') },
+      { name: 'repeat', label: t('Repeat interval'), value: rule ? rule.repeat : '4h', placeholder: '4h', needsUnit: true },
       { name: 'of', label: t('Include groups, topics or schedules'), value: rule ? rule.of.join(' ') : '', placeholder: 'billing*' },
       { name: 'except', label: t('Exclude'), value: rule ? rule.except.join(' ') : '' },
       { name: 'channels', label: t('Notification channels'), value: rule ? rule.channels.join(' ') : '', hint: t('Leave empty for all') },
@@ -137,12 +136,11 @@ function editRule(rule, done) {
         of: listOf(values.of), except: listOf(values.except), channels: listOf(values.channels), enabled: values.enabled,
       }, { isNew: !rule });
       say(t('Saved {name}', { name }));
-      done();
     },
   });
 }
 
-function removeRule(rule, done) {
+function removeRule(rule) {
   ask({
     title: t('Delete {name}?', rule),
     text: t('A built-in rule is reset to its defaults instead of being deleted.'),
@@ -150,12 +148,11 @@ function removeRule(rule, done) {
     action: t('Delete rule'),
     async submit() {
       await del(path`alerts/rules/${rule.name}`);
-      done();
     },
   });
 }
 
-function editChannel(channel, done) {
+function editChannel(channel) {
   const isMail = (values) => values.kind === 'email';
   const isWeb = (values) => !isMail(values);
   const known = channel || {};
@@ -170,7 +167,9 @@ function editChannel(channel, done) {
       { name: 'port', type: 'number', label: t('Port'), value: known.port || 587, isShown: isMail },
       { name: 'security', type: 'select', label: t('Encryption'), value: known.security || 'starttls', options: SECURITIES.map(([value, text]) => [value, t(text)]), isShown: isMail },
       { name: 'user', label: t('User'), value: known.user, isShown: isMail },
-      { name: 'secret', type: 'password', label: t('Secret or password'), value: '', hint: known.hasSecret ? t('Leave empty to keep the current value') : t('Optional') },
+      { name: 'secret', type: 'password', label: t('Secret or password'), value: '', isShown: (values) => !values.dropsSecret,
+        hint: known.hasSecret ? t('Leave empty to keep it. If you change the address, enter it again.') : t('Optional') },
+      { name: 'dropsSecret', type: 'checkbox', label: t('Remove the secret'), value: false, isShown: () => known.hasSecret },
       { name: 'from', label: t('Sender'), value: known.from, placeholder: 'ops@example.org', isShown: isMail },
       { name: 'to', label: t('Recipients'), value: (known.to || []).join(' '), isShown: isMail },
       { name: 'keyword', label: t('Keyword'), value: known.keyword, hint: t('Prefixed to each notification, for bots that require a keyword'), isShown: isWeb },
@@ -180,17 +179,22 @@ function editChannel(channel, done) {
     async submit(all, edited) {
       const name = channel ? channel.name : all.name;
       const values = { ...all, ...(channel && await get(path`alerts/channels/${name}`)), ...edited };
+      const secret = values.dropsSecret ? '' : values.secret || undefined;
+      // The server never sends a stored secret to another address, and would drop it.
+      if (values.hasSecret && secret === undefined && ADDRESS.some((field) => field in edited)) {
+        throw new Error(t('The address has changed. Enter the secret again, or remove it.'));
+      }
+      if (edited.url?.includes('…')) throw new Error(t('The end of the URL is hidden. Enter the whole URL.'));
       const own = isMail(values)
         ? { host: values.host, port: Number(values.port), security: values.security, user: values.user || undefined, from: values.from, to: listOf(values.to) }
         : { url: values.url };
-      await put(path`alerts/channels/${name}`, { kind: values.kind, secret: values.secret || undefined, keyword: values.keyword || undefined, enabled: values.enabled, ...own }, { isNew: !channel });
+      await put(path`alerts/channels/${name}`, { kind: values.kind, secret, keyword: values.keyword || undefined, enabled: values.enabled, ...own }, { isNew: !channel });
       say(t('Saved {name}', { name }));
-      done();
     },
   });
 }
 
-function removeChannel(channel, done) {
+function removeChannel(channel) {
   ask({
     title: t('Delete {name}?', channel),
     text: t('The channel will receive no more notifications.'),
@@ -198,36 +202,29 @@ function removeChannel(channel, done) {
     action: t('Delete channel'),
     async submit() {
       await del(path`alerts/channels/${channel.name}`);
-      done();
     },
   });
 }
 
-async function test(channel, done) {
+async function test(channel) {
   say(t('Sending a test notification…'));
-  try {
-    const result = await post(path`alerts/channels/${channel.name}/test`);
-    say(result.delivered ? t('Test notification delivered to {name}', channel) : result.problem);
-  } catch (failure) {
-    say(failure.message);
-  }
-  done();
+  const result = await post(path`alerts/channels/${channel.name}/test`);
+  return result.delivered ? t('Test notification delivered to {name}', channel) : result.problem;
 }
 
-function silence(alert, done) {
+function silence(alert) {
   ask({
     title: t('Silence alerts'),
     fields: [
       { name: 'rule', label: t('Rule'), value: alert ? alert.rule : '*', hint: t('* matches any text') },
       { name: 'subject', label: t('Resource'), value: alert ? alert.subject : '*' },
-      { name: 'lasting', label: t('Duration'), value: '2h', isRequired: true, placeholder: '2h' },
+      { name: 'lasting', label: t('Duration'), value: '2h', isRequired: true, placeholder: '2h', needsUnit: true },
       { name: 'reason', label: t('Reason'), placeholder: t('Planned maintenance') },
     ],
     action: t('Silence'),
     async submit(values) {
       await post('alerts/silences', values);
       say(t('Silence created'));
-      done();
     },
   });
 }

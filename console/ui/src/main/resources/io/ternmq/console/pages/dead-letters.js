@@ -5,18 +5,18 @@ import { propertyChanges } from '../core/editing.js';
 import { useLoaded } from '../core/load.js';
 import { failureOf, keyOf } from '../core/message.js';
 import { change, route, to } from '../core/route.js';
-import { hasRole, mayRepair } from '../core/session.js';
+import { hasRole, may, mayRepair } from '../core/session.js';
 import { fullTime, number, phrase, t } from '../core/text.js';
-import { button, card, clock, empty, head, link, mono, problemBox, segmented, tag, waiting } from '../parts/basics.js';
+import { button, card, choice, clock, empty, head, link, mono, problemBox, tag, waiting } from '../parts/basics.js';
 import { ask, say } from '../parts/dialog.js';
 import { exportMessages } from '../parts/export.js';
 import { filterChoice, filterField } from '../parts/filter.js';
-import { jobCards, useJobs } from '../parts/jobs.js';
+import { jobCard, useJobs } from '../parts/jobs.js';
 import { messageFields } from '../parts/send.js';
 import { pager, table } from '../parts/table.js';
 import { messageView } from './messages.js';
 
-const BUTTONS_MAX = 6;
+const COUNTED_AT_ONCE_MAX = 10000;
 const OTHERS_SHOWN_MAX = 20;
 const RETRY = {
   route: 'retry', verb: phrase('Retry'), edit: phrase('Edit and retry'), action: phrase('Retry {n} message{n:s}'),
@@ -40,38 +40,37 @@ function filters() {
 }
 const isFiltered = () => Object.values(filters()).some(Boolean);
 const planOf = (group, more, signal) => get('dead-letters/plan', { group, ...more }, signal);
+const load = (group, id, signal) => get(path`groups/${group}/dead-letters/${id}`, {}, signal);
+const mayRedrive = (dead) => may('send', 'topic', dead.originTopic);
 const failure = (dead) => failureOf(dead.reason) || {};
 const reasonOf = (dead) => failure(dead).reason;
 
 export const DeadLetters = defineComponent(() => {
   const groups = useLoaded(() => 0, (signal) => get('dead-letters', {}, signal), { every: 5000 });
   /** Only a reader may list the dead letters of all groups at once. */
-  const group = () => route.query.group || (hasRole('reader') ? undefined : groups.data?.items[0]?.group);
-  const list = useLoaded(() => [group(), filters(), route.query.left, route.query.cursor], (signal) => (group() || hasRole('reader')
-    ? get('dead-letters/messages', { group: group(), ...filters(), left: route.query.left, cursor: route.query.cursor }, signal) : null), { every: 5000 });
+  const group = () => route.query.group || (hasRole('reader') && groups.data?.items.length !== 1 ? undefined : groups.data?.items[0]?.group);
+  const current = () => groups.data?.items.find((one) => one.group === group());
+  const hasAny = () => Boolean(group() ? current() : groups.data?.items.length);
   const jobs = useJobs();
-  const current = () => groups.data?.items.find((one, at, all) => all.length === 1 || one.group === group());
-  const isRunning = () => Boolean(jobs.data?.items.some((job) => job.state === 'running'));
-  // Counting reads every unresolved dead letter, so it is repeated after a job, and not by a timer.
-  const counts = useLoaded(() => [current()?.group, filters(), isRunning()], (signal) => (current() ? planOf(current().group, filters(), signal) : null));
+  const lastEnded = () => jobs.data?.items.filter((job) => job.state !== 'running').map((job) => job.id).join();
+  watch(lastEnded, (now, before) => before !== undefined && [groups, list].forEach((one) => one.reload({ isQuiet: true })));
+  const list = useLoaded(() => [group(), hasAny(), filters(), route.query.left, route.query.cursor], (signal) => (hasAny()
+    ? get('dead-letters/messages', { group: group(), ...filters(), left: route.query.left, cursor: route.query.cursor }, signal) : { items: [] }), { every: 5000 });
+  // Counting reads every unresolved dead letter, so a large number is counted again only when it has changed by some percent.
+  const amount = ({ count, left }) => (left > COUNTED_AT_ONCE_MAX ? left.toPrecision(2) : [count, left]);
+  const counts = useLoaded(() => current() && [group(), amount(current()), filters(), lastEnded()], (signal) => current() && planOf(group(), filters(), signal));
   const chosen = reactive(new Map());
-  watch(() => JSON.stringify([route.query.group, filters()]), () => chosen.clear());
-
-  function done() {
-    chosen.clear();
-    groups.reload({ isQuiet: true });
-    list.reload({ isQuiet: true });
-    jobs.reload({ isQuiet: true });
-    counts.reload({ isQuiet: true });
-  }
+  watch(() => JSON.stringify([route.query.group, route.query.left, filters()]), () => chosen.clear());
 
   function selection() {
     if (chosen.size === 0) return null;
+    const letters = [...chosen.values()];
+    const action = (way, label, kind) => button(label, () => resend(way, letters, () => chosen.clear()), { kind, isSmall: true });
     return h('div', { class: 'selection' }, [
       h('b', t('{n} selected', { n: chosen.size })),
-      button(t('Retry'), () => resend(RETRY, [...chosen.values()], done), { kind: 'primary', isSmall: true }),
-      button(t('Redrive'), () => resend(REDRIVE, [...chosen.values()], done), { isSmall: true }),
-      button(t('Discard'), () => resend(DISCARD, [...chosen.values()], done), { isSmall: true }),
+      action(RETRY, t('Retry'), 'primary'),
+      letters.every(mayRedrive) && action(REDRIVE, t('Redrive')),
+      action(DISCARD, t('Discard')),
       button(t('Clear selection'), () => chosen.clear(), { isSmall: true }),
     ]);
   }
@@ -80,21 +79,24 @@ export const DeadLetters = defineComponent(() => {
     const summaries = groups.data ? groups.data.items : null;
     if (!summaries) return [head(t('Dead letters')), problemBox(groups.problem, groups.reload) || waiting()];
     if (summaries.length === 0) {
-      return [head(t('Dead letters')), card(null, null, empty(t('No dead letters'), t('Messages that fail all their retries appear here.'))), jobCards(jobs)];
+      return [head(t('Dead letters')), card(null, null, empty(t('No dead letters'), t('Messages that fail all their retries appear here.'))), jobCard(jobs)];
     }
     const summary = current();
     const mayAct = summary && mayRepair(summary.group);
     const left = isFiltered() ? counts.data?.count ?? 0 : summary?.left;
-    const { at } = route.query;
-    const dead = at && list.data && list.data.items.find((one) => one.message.offsetId === at);
+    const { at, of = group() } = route.query;
+    const isOpen = Boolean(at && of);
+    // The counts are above the list, and would move its rows from under the mouse.
+    const awaitsCounts = summary?.left <= COUNTED_AT_ONCE_MAX && !counts.data && !counts.problem;
     return [
       head(t('Dead letters'), chooser(summaries, group()), [
         button(t('Export'), () => exportMessages('dead-letters/export', { group: group(), ...filters(), left: route.query.left })),
-        mayAct && !isFiltered() && button(t('Purge'), () => purge(summary, done), { kind: 'danger' }),
-        mayAct && button(t('Discard all'), () => resendAll(DISCARD, summary.group, done), { isDisabled: left === 0 }),
-        mayAct && button(t('Redrive all'), () => resendAll(REDRIVE, summary.group, done), { isDisabled: left === 0 }),
-        mayAct && button(t('Retry all ({n})', { n: left }), () => resendAll(RETRY, summary.group, done), { kind: 'primary', isDisabled: left === 0 }),
+        mayAct && !isFiltered() && !route.query.left && button(t('Purge'), () => purge(summary.group), { kind: 'danger' }),
+        mayAct && button(t('Discard all'), () => resendAll(DISCARD, summary.group), { isDisabled: left === 0 }),
+        mayAct && may('send', 'topic') && button(t('Redrive all'), () => resendAll(REDRIVE, summary.group), { isDisabled: left === 0 }),
+        mayAct && button(t('Retry all ({n})', { n: left }), () => resendAll(RETRY, summary.group), { kind: 'primary', isDisabled: left === 0 }),
       ]),
+      problemBox(groups.problem, groups.reload),
       mayRepair(group()) && h('p', { class: 'muted lead' }, t('Retry delivers a message again to its own group only. Redrive publishes it to its topic, for every group.')),
       h('div', { class: 'filters' }, [
         filterField(t('Error contains'), 'error', { isWide: true }),
@@ -107,22 +109,28 @@ export const DeadLetters = defineComponent(() => {
         filterChoice(t('Status'), 'left', [['', t('All')], ['true', t('Unresolved')]]),
       ]),
       summary && causes(counts),
-      h('div', { class: ['split wide-list', { choosing: dead }] }, [
-        h('div', { class: 'list' }, card(null, null, selection(), ...table(t('Dead letters'), columns(chosen, summaries.length > 1 && !group()), list, {
+      h('div', { class: ['split wide-list', { choosing: isOpen }] }, [
+        h('div', { class: 'list' }, card(null, null, selection(), ...table(t('Dead letters'), columns(chosen, summaries.length > 1 && !group()), awaitsCounts ? {} : list, {
           key: (one) => one.message.offsetId, chosen: (one) => one.message.offsetId === at, foot: pager(list),
           none: empty(route.query.cursor ? t('No further matches') : t('No matching dead letters'), null, button(t('Show all'), () => change(NO_FILTER))),
         }))),
         h('div', { class: 'side' }, [
-          dead ? h('section', { class: 'card detail', key: at, 'aria-label': t('Message') }, [
-            h('p', { class: 'back' }, link('← ' + t('Back to list'), to(route.parts, { ...route.query, at: '' }))),
-            deadView(dead, done),
-          ]) : null,
-          jobCards(jobs),
+          jobCard(jobs),
+          isOpen && h(Chosen, { key: at, group: of, id: at }),
         ]),
       ]),
     ];
   };
 });
+
+/** It is loaded by itself, because new dead letters push it off the list's page. */
+const Chosen = defineComponent((props) => {
+  const dead = useLoaded(() => 0, (signal) => load(props.group, props.id, signal), { every: 5000 });
+  return () => h('section', { class: 'card detail', 'aria-label': t('Message') }, [
+    h('p', { class: 'back' }, link('← ' + t('Back to list'), to(route.parts, { ...route.query, at: '', of: '' }))),
+    problemBox(dead.problem, dead.reload) || (dead.data ? deadView(dead.data) : waiting()),
+  ]);
+}, { props: ['group', 'id'] });
 
 /** The unresolved dead letters by error and topic. A click filters by one of them. */
 function causes(counts) {
@@ -141,18 +149,16 @@ function chooser(summaries, name = '') {
   const choose = (value) => change({ group: value, at: '', cursor: '' });
   const all = ['', t('All') + ' ' + number(summaries.reduce((sum, { count }) => sum + count, 0))];
   const options = [...(summaries.length > 1 && hasRole('reader') ? [all] : []), ...summaries.map(({ group, count }) => [group, group + ' ' + number(count)])];
-  if (summaries.length <= BUTTONS_MAX) return segmented(t('Group'), options, summaries.length === 1 ? summaries[0].group : name, choose);
-  return h('select', { 'aria-label': t('Group'), onChange: (event) => choose(event.target.value) }, options.map(([value, label]) =>
-    h('option', { value, selected: value === name }, label)));
+  return choice(t('Group'), options.some(([value]) => value === name) ? options : [...options, [name, name + ' 0']], name, choose);
 }
 
 function columns(chosen, withGroup) {
   return [
-    mayRepair() && { title: h('span', { class: 'unseen' }, t('Select')), class: 'box', cell: (dead) => h('input', {
+    mayRepair() && { title: h('span', { class: 'unseen' }, t('Select')), class: 'box', cell: (dead) => mayRepair(dead.group) && h('input', {
       type: 'checkbox', checked: chosen.has(dead.message.offsetId), 'aria-label': t('Select {key}', { key: keyOf(dead.message) || dead.message.id }),
       onChange: (event) => (event.target.checked ? chosen.set(dead.message.offsetId, dead) : chosen.delete(dead.message.offsetId)),
     }) },
-    { title: t('Dead-lettered at'), class: 'keep', cell: (dead) => h('a', { href: to(route.parts, { ...route.query, at: dead.message.offsetId }) }, clock(dead.message.stored)) },
+    { title: t('Dead-lettered at'), class: 'keep', cell: (dead) => h('a', { href: to(route.parts, { ...route.query, at: dead.message.offsetId, of: dead.group }) }, clock(dead.message.stored)) },
     withGroup && { title: t('Group'), class: 'name secondary', cell: (dead) => dead.group },
     { title: t('Topic'), class: 'name secondary', cell: (dead) => (dead.originTopic ? link(dead.originTopic, to(['topics', dead.originTopic])) : '–') },
     { title: t('Key'), class: 'name', cell: (dead) => (keyOf(dead.message) ? mono(keyOf(dead.message)) : '–') },
@@ -162,14 +168,14 @@ function columns(chosen, withGroup) {
   ].filter(Boolean);
 }
 
-function deadView(dead, done) {
+function deadView(dead) {
   return messageView(dead.message, dead.message.topic, {
     actions: !mayRepair(dead.group) ? [] : [
-      button(t('Retry'), () => resend(RETRY, [dead], done), { kind: 'primary', isSmall: true }),
-      button(t('Edit and retry'), () => edit(RETRY, dead, done), { isSmall: true }),
-      button(t('Redrive'), () => resend(REDRIVE, [dead], done), { isSmall: true }),
-      button(t('Edit and redrive'), () => edit(REDRIVE, dead, done), { isSmall: true }),
-      !dead.redriven && button(t('Discard'), () => resend(DISCARD, [dead], done), { isSmall: true }),
+      button(t('Retry'), () => resend(RETRY, [dead]), { kind: 'primary', isSmall: true }),
+      button(t('Edit and retry'), () => edit(RETRY, dead), { isSmall: true }),
+      mayRedrive(dead) && button(t('Redrive'), () => resend(REDRIVE, [dead]), { isSmall: true }),
+      may('send', 'topic') && button(t('Edit and redrive'), () => edit(REDRIVE, dead), { isSmall: true }),
+      !dead.redriven && button(t('Discard'), () => resend(DISCARD, [dead]), { isSmall: true }),
     ],
     more: [
       [t('Error message'), reasonOf(dead) || h('span', { class: 'muted' }, t('not reported'))],
@@ -207,23 +213,33 @@ async function reach(way, letters) {
   return others.size === 0 ? text : [text, ' ', h('b', t('Other groups: {names}.', { names }))];
 }
 
-async function resend(way, all, done) {
+/** Leaves out what was resolved after the user saw it: by a colleague, or by an attempt whose response was lost. */
+async function stillAsSeen(letters) {
+  const now = await Promise.all(letters.map((dead) => (dead.redriven ? dead : load(dead.group, dead.message.offsetId))));
+  const left = letters.filter((dead, at) => dead.redriven || !now[at].redriven);
+  if (left.length === 0) throw new Error(t('The dead letters were resolved in the meantime.'));
+  return left;
+}
+
+async function resend(way, all, onStarted) {
+  const resolved = way === DISCARD ? 0 : all.filter((dead) => dead.redriven).length;
   ask({
     title: t(way.some, { n: all.length }),
-    text: await reach(way, all),
+    text: [await reach(way, all), resolved > 0 && [' ', h('b', t('{n} {n:is|are} resolved already, and will be sent again.', { n: resolved }))]],
     fields: all.length > 1 && way !== DISCARD ? [rate()] : [],
     action: t(way.action, { n: all.length }),
     async submit({ perSecond }) {
-      for (const group of new Set(all.map((dead) => dead.group))) {
-        const ids = all.filter((dead) => dead.group === group).map((dead) => dead.message.offsetId);
+      const left = await stillAsSeen(all);
+      for (const group of new Set(left.map((dead) => dead.group))) {
+        const ids = left.filter((dead) => dead.group === group).map((dead) => dead.message.offsetId);
         await post(path`groups/${group}/dead-letters/${way.route}`, { ids, perSecond: perSecond ? Number(perSecond) : undefined });
       }
-      done();
+      onStarted?.();
     },
   });
 }
 
-async function edit(way, dead, done) {
+async function edit(way, dead) {
   const { message } = dead;
   if (message.truncated) {
     say(t('The body is too large to edit here.'));
@@ -242,20 +258,19 @@ async function edit(way, dead, done) {
     action: t(way.verb),
     async submit(values, edited) {
       const encoding = message.encoding === 'base64' ? 'base64' : 'text';
+      await stillAsSeen([dead]);
       await post(path`groups/${dead.group}/dead-letters/${message.offsetId}/${way.route}`, {
         topic: values.topic, body: edited.body, encoding, properties: propertyChanges(properties.value, values.properties),
       });
       say(t('Sent to {topic}', { topic: values.topic || dead.group }));
-      done();
     },
   });
 }
 
 /** Asks with the server's plan, which also keeps the action from dead letters that arrive later. */
-async function resendAll(way, group, done) {
+async function resendAll(way, group) {
   const filter = filters();
-  const planned = await planOf(group, { ...filter, action: way.route }).catch((problem) => say(problem.message));
-  if (!planned) return;
+  const planned = await planOf(group, { ...filter, action: way.route });
   const letters = [{ group }, ...planned.causes.map(({ topic }) => ({ group, originTopic: topic }))];
   ask({
     title: t(way.all, { n: planned.count, group }),
@@ -265,14 +280,13 @@ async function resendAll(way, group, done) {
     action: t(way.action, { n: planned.count }),
     async submit({ perSecond }) {
       await post(path`groups/${group}/dead-letters/${way.route}`, { perSecond: perSecond ? Number(perSecond) : undefined }, { ...filter, plan: planned.plan });
-      done();
     },
   });
 }
 
-async function purge({ group, left }, done) {
-  const planned = await planOf(group, { action: 'purge' }).catch((problem) => say(problem.message));
-  if (!planned) return;
+async function purge(group) {
+  const planned = await planOf(group, { action: 'purge' });
+  const left = Math.min(planned.count, (await get('dead-letters')).items.find((one) => one.group === group)?.left ?? 0);
   ask({
     title: t('Purge the dead letters of {group}?', { group }),
     text: t('This deletes {n} message{n:s}, of which {left} {left:was|were} never resolved. It cannot be undone, so consider exporting first.', { n: planned.count, left }),
@@ -283,7 +297,6 @@ async function purge({ group, left }, done) {
       const { count } = await del(path`groups/${group}/dead-letters`, { plan: planned.plan });
       say(t('Deleted {n} message{n:s}', { n: count }));
       change({ group: '', at: '', cursor: '' });
-      done();
     },
   });
 }

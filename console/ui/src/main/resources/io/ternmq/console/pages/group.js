@@ -1,5 +1,5 @@
 // A group: lag, members, settings and offset reset.
-import { defineComponent, h, reactive, watch } from '../lib/vue.js';
+import { defineComponent, h, reactive } from '../lib/vue.js';
 import { del, get, path, post, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { failureOf } from '../core/message.js';
@@ -8,9 +8,9 @@ import { byNumber, onlyPartition, partitionOf, placeOf } from '../core/partition
 import { change, go, route, to } from '../core/route.js';
 import { has, may } from '../core/session.js';
 import { duration, localField, number, t } from '../core/text.js';
-import { bar, button, card, clock, empty, facts, head, link, mono, problemBox, segmented, waiting } from '../parts/basics.js';
+import { bar, button, card, choice, clock, empty, facts, firstProblem, head, link, mono, problemBox, segmented, waiting } from '../parts/basics.js';
 import { Chart } from '../parts/chart.js';
-import { ask, fieldOf, say } from '../parts/dialog.js';
+import { act, ask, fieldOf, say } from '../parts/dialog.js';
 import { fairFields, FairKeys, HEADER, withFairAttributes } from '../parts/fair-keys.js';
 import { Rates } from '../parts/rates.js';
 import { ofBrokers, table } from '../parts/table.js';
@@ -30,24 +30,29 @@ export const Group = defineComponent(() => {
   }, { every: 3000 });
   const blocked = useLoaded(() => 0, (signal) => get(path`groups/${name}/blocked-keys`, { limit: HELD_MAX }, signal), { every: 10000 });
   const history = useLoaded(() => 0, (signal) => has('history') && get('history', { figure: 'lag', group: name }, signal), { every: 10000 });
+  const delayed = useLoaded(() => 0, async (signal) => has('timers')
+    && (await get('timed-messages/counts', {}, signal)).items.find(({ topic }) => topic === '%RETRY%' + name), { every: 5000 });
+  let firstTopic; // it stays chosen when the lags change, so that a reset keeps its topic
 
   return () => {
     const data = group.data;
     if (!data) return [head(name), problemBox(group.problem, group.reload) || waiting()];
-    const topics = data.topics.filter(({ topic }) => !topic.startsWith('%'));
-    const topic = topics.find((one) => one.topic === route.query.topic) || [...topics].sort((a, b) => b.lagMessages - a.lagMessages)[0];
+    const wanted = route.query.topic ?? (firstTopic ??= [...data.topics].sort((a, b) => b.lagMessages - a.lagMessages).find(isWorthShowing)?.topic);
+    const topics = data.topics.filter((one) => isWorthShowing(one) || one.topic === wanted);
+    const topic = topics.find((one) => one.topic === wanted) || topics[0];
     return [
       head([h('a', { class: 'crumb', href: to(['groups']) }, t('Groups')), h('span', { class: 'crumb' }, ' / '), name], stateOf(data), [
-        may('manage', 'group', name) && button(t('Edit'), () => changeGroup(data, group.reload)),
-        may('manage', 'group', name) && button(t('Delete'), () => deleteGroup(data), { kind: 'danger' }),
+        may('manage', 'group', name) && button(t('Edit'), () => changeGroup(data)),
+        may('manage', 'group', name) && button(t('Delete'), () => deleteGroup(name), { kind: 'danger' }),
+        delayed.data && link(t('{n} delayed retr{n:y|ies}', { n: delayed.data.count }), to(['timed'], { topic: delayed.data.topic }), { class: 'button' }),
         data.deadLetters > 0 && link(t('{n} dead letter{n:s}', { n: data.deadLetters }), to(['dead-letters'], { group: name }), { class: 'button' }),
       ]),
-      problemBox(group.problem, group.reload),
+      firstProblem(group, lanes, held, blocked, history, delayed),
       h('div', { class: ['split', { stacked: data.kafka?.members > 0 || topic?.partitions?.some(({ broker }) => broker) }] }, [
         h('div', [lagCard(data, topic, topics, history.data, members.data?.items), data.attributes[HEADER] && h(FairKeys, { group: data }), blockedKeys(name, blocked), kafkaCard(data.kafka), settings(data)]),
         h('div', [
           topic && h(Rates, { group: data }),
-          topic && may('manage', 'group', name) && h(OffsetReset, { key: topic.topic, group: name, topic: topic.topic, partitions: byNumber(topic.partitions || []), onMoved: group.reload }),
+          topic && may('manage', 'group', name) && h(OffsetReset, { key: topic.topic, group: name, topic: topic.topic, partitions: byNumber(topic.partitions || []) }),
           card(t('Members'), members.data && number(members.data.items.length), ...table(t('Members'), [
             ...(has('members') ? [
               { title: t('Address'), class: 'address', cell: (member) => mono(member.address) },
@@ -74,6 +79,9 @@ export const Group = defineComponent(() => {
   };
 });
 
+/** A retry topic counts towards the group's lag, so it is shown while it has one. */
+const isWorthShowing = ({ topic, lagMessages }) => !topic.startsWith('%') || lagMessages > 0;
+
 const messageLink = ({ topic, partition, partitionNumber, offset, broker }) => link(topicLabel(topic) + ' ' + partitionOf({ partitionNumber, partition, broker }) + ' : ' + number(offset),
   to(['topics', topic], { at: partition + '-' + offset + (broker ? '-' + broker : ''), ...onlyPartition({ partitionNumber, partition, broker }), offset }));
 
@@ -84,7 +92,7 @@ function blockedKeys(group, blocked) {
     { title: t('Attempts'), num: true, cell: (row) => number(row.attempts) },
     ...(blocked.data.items.some((row) => row.failure) ? [{ title: t('Error message'), class: 'wrap', cell: (row) => failureOf(row.failure)?.reason }] : []),
     { title: t('Messages waiting'), num: true, cell: (row) => number(row.waiting) },
-    { title: h('span', { class: 'unseen' }, t('Actions')), cell: (row) => may('manage', 'group', group) && button(t('Skip'), () => skipOne(group, row.topic, row, blocked.reload), { isSmall: true, kind: 'quiet' }) },
+    { title: h('span', { class: 'unseen' }, t('Actions')), cell: (row) => may('manage', 'group', group) && button(t('Skip'), () => skipOne(group, row.topic, row), { isSmall: true, kind: 'quiet' }) },
   ], blocked, { key: (row) => row.topic + row.partition + '-' + row.offset + row.broker }));
 }
 
@@ -126,10 +134,10 @@ function lagCard(group, topic, topics, history, members) {
   const until = Date.now() / 1000;
   const partitions = byNumber(topic.partitions || []).slice(0, PARTITIONS_SHOWN_MAX);
   const most = Math.max(1, ...partitions.map((partition) => partition.lagMessages));
-  return card(t('Lag on {topic}', { topic: topic.topic }),
+  return card(t('Lag on {topic}', { topic: topicLabel(topic.topic) }),
     t('{n} message{n:s}', { n: topic.lagMessages }) + (topic.lagMessages > 0 ? ' · ' + duration(topic.lagSeconds) : ''),
-    topics.length > 1 && h('div', { class: 'pad' }, segmented(t('Topic'), topics.slice(0, 6).map((one) => [one.topic, one.topic + ' ' + number(one.lagMessages)]), topic.topic, (value) => change({ topic: value }, { isStep: false }))),
-    history && history.items.length > 1 && h(Chart, { height: 150, series: [{ name: t('Lag'), points: history.items }], from: until - 3600, to: until }),
+    topics.length > 1 && h('div', { class: 'pad' }, choice(t('Topic'), topics.map((one) => [one.topic, topicLabel(one.topic) + ' ' + number(one.lagMessages)]), topic.topic, (value) => change({ topic: value }, { isStep: false }))),
+    history && history.items.length > 1 && h(Chart, { height: 150, series: [{ name: t('Lag on all topics'), points: history.items }], from: until - 3600, to: until }),
     ...table(t('Partitions'), [
       { title: t('Partition'), num: true, cell: (row) => link(partitionOf(row), to(['topics', topic.topic], { ...onlyPartition(row), offset: row.offset, order: 'oldest' }), { title: t('View the next message') }) },
       ...ofBrokers({ data: { items: partitions } }),
@@ -157,70 +165,47 @@ function settings(group) {
 /** Resets offsets, with a preview of the effect. */
 const OffsetReset = defineComponent({
   props: { group: String, topic: String, partitions: Array },
-  emits: ['moved'],
-  setup(props, { emit }) {
-    const state = reactive({
-      target: '', time: localField(new Date(Date.now() - 3600000)), partition: '0', offset: '', preview: null, problem: null, isBusy: false,
+  setup(props) {
+    const state = reactive({ target: '', time: localField(new Date(Date.now() - 3600000)), partition: '0', offset: '' });
+    const where = path`groups/${props.group}/reset`;
+
+    const plan = useLoaded(() => ({ ...state }), () => {
+      const preview = (target, query) => post(where, { topic: props.topic, preview: true, ...target }, query);
+      const row = props.partitions[state.partition];
+      if (state.target === 'time') return state.time && preview({ time: new Date(state.time).toISOString() });
+      if (state.target === 'offset') return state.offset !== '' && preview({ partition: row?.partition, offset: Number(state.offset) }, { broker: row?.broker });
+      return state.target && preview({ to: state.target });
     });
 
-    function wanted(preview) {
-      const body = { topic: props.topic, preview };
-      if (state.target === 'time') body.time = new Date(state.time).toISOString();
-      else if (state.target === 'offset') Object.assign(body, { partition: Number(props.partitions[state.partition]?.partition), offset: Number(state.offset) });
-      else body.to = state.target;
-      return body;
-    }
-    const broker = () => (state.target === 'offset' ? props.partitions[state.partition]?.broker : undefined);
-    const isReady = () => state.target && (state.target !== 'time' || state.time) && (state.target !== 'offset' || state.offset !== '');
-
-    let round = 0;
-    async function look() {
-      const mine = ++round;
-      state.problem = null;
-      if (!isReady()) {
-        state.preview = null;
-        return;
-      }
-      try {
-        const preview = await post(path`groups/${props.group}/reset`, wanted(true), { broker: broker() });
-        if (mine === round) state.preview = preview;
-      } catch (failure) {
-        if (mine === round) Object.assign(state, { problem: failure, preview: null });
-      }
-    }
-    watch(() => [state.target, state.time, state.partition, state.offset], look);
-
+    /** Moves to the offsets of the preview. A partition in which the group has passed them since is not moved back. */
     async function move() {
-      state.isBusy = true;
-      try {
-        const done = await post(path`groups/${props.group}/reset`, wanted(false), { broker: broker() });
-        say(outcome(done));
-        state.target = '';
-        emit('moved');
-      } catch (failure) {
-        state.problem = failure;
-      } finally {
-        state.isBusy = false;
-      }
+      const { topic, partitions } = plan.data;
+      const offsetsOf = (rows) => rows.map(({ partitionNumber, to: offset }) => ({ partitionNumber, offset }));
+      const now = await post(where, { topic, offsets: offsetsOf(partitions), preview: true });
+      const passed = new Set(now.partitions.filter((row) => row.from > row.to).map(partitionOf));
+      const offsets = offsetsOf(partitions.filter((row) => row.from > row.to || !passed.has(partitionOf(row))));
+      const done = offsets.length > 0 ? await post(where, { topic, offsets }) : { skipped: 0, again: 0 };
+      state.target = '';
+      return outcome(done);
     }
 
-    return () => card(t('Reset offsets on {topic}', { topic: props.topic }), null, h('div', { class: 'pad' }, [
+    return () => card(t('Reset offsets on {topic}', { topic: topicLabel(props.topic) }), null, h('div', { class: 'pad' }, [
       h('p', { class: 'muted' }, t('Messages between the old and the new offset are skipped or redelivered.')),
       h('div', { class: 'actions left' }, segmented(t('Reset to'),
         [['time', t('Time')], ['latest', t('Latest')], ['earliest', t('Earliest')], ['offset', t('Offset')]],
         state.target, (value) => (state.target = state.target === value ? '' : value))),
-      state.target === 'time' && fieldOf({ name: 'time', type: 'datetime-local', step: 1, label: t('Start time'), value: state.time }, state, state.problem),
+      state.target === 'time' && fieldOf({ name: 'time', type: 'datetime-local', step: 1, label: t('Start time'), value: state.time }, state, plan.problem),
       state.target === 'offset' && [
-        fieldOf({ name: 'partition', type: 'select', label: t('Partition'), options: props.partitions.map((row, at) => [String(at), partitionOf(row)]) }, state, state.problem),
-        fieldOf({ name: 'offset', type: 'number', min: 0, label: t('New offset') }, state, state.problem),
+        fieldOf({ name: 'partition', type: 'select', label: t('Partition'), options: props.partitions.map((row, at) => [String(at), partitionOf(row)]) }, state, plan.problem),
+        fieldOf({ name: 'offset', type: 'number', min: 0, label: t('New offset') }, state, plan.problem),
       ],
-      state.preview && h('div', { role: 'status' }, facts([[t('Effect'), meaning(state.preview, props.group)]])),
-      problemBox(state.problem),
+      Boolean(plan.data) && h('div', { role: 'status' }, facts([[t('Effect'), meaning(plan.data, props.group)]])),
+      problemBox(plan.problem),
       state.target && h('div', { class: 'actions left' }, [
         h('button', {
-          type: 'button', class: state.preview && state.preview.skipped > 0 ? 'danger' : 'primary',
-          disabled: state.isBusy || !state.preview || state.preview.skipped + state.preview.again === 0, onClick: move,
-        }, state.preview ? verb(state.preview) : t('Reset')),
+          type: 'button', class: plan.data && plan.data.skipped > 0 ? 'danger' : 'primary',
+          disabled: plan.isLoading || !plan.data || plan.data.skipped + plan.data.again === 0, onClick: act(move),
+        }, plan.data ? verb(plan.data) : t('Reset')),
         button(t('Cancel'), () => (state.target = '')),
       ]),
     ]));
@@ -241,24 +226,25 @@ function verb({ skipped, again }) {
 }
 
 function outcome({ skipped, again }) {
-  return skipped > 0 ? t('Skipped {n} message{n:s}', { n: skipped }) : t('{n} message{n:s} will be redelivered', { n: again });
+  return [
+    (skipped > 0 || again === 0) && t('Skipped {n} message{n:s}', { n: skipped }), again > 0 && t('{n} message{n:s} will be redelivered', { n: again }),
+  ].filter(Boolean).join(' · ');
 }
 
-function skipOne(group, topic, row, reload) {
+function skipOne(group, topic, row) {
   ask({
     title: t('Skip one message in partition {partition}?', placeOf(row)),
-    text: t('{group} will skip the message at offset {offset} of {topic}. The message stays in the topic until the retention period ends.', { group, topic, offset: row.offset }),
+    text: t('{group} will skip the message at offset {offset} of {topic}. The message stays in the topic until the retention period ends.', { group, topic: topicLabel(topic), offset: row.offset }),
     isDanger: true,
     action: t('Skip {n} message{n:s}', { n: 1 }),
     async submit() {
       await post(path`groups/${group}/skip`, { topic, partition: row.partition, offset: row.offset }, { broker: row.broker });
       say(t('Skipped {n} message{n:s}', { n: 1 }));
-      reload?.();
     },
   });
 }
 
-function changeGroup(group, reload) {
+function changeGroup(group) {
   const hasDelivery = group.members === 0 || !isKafkaOnly(group); // an empty group may be about to change its protocol
   ask({
     title: t('Edit {name}', { name: group.name }),
@@ -273,23 +259,23 @@ function changeGroup(group, reload) {
     ],
     action: t('Save'),
     async submit(values, edited) {
-      await put(path`groups/${group.name}`, { ...withFairAttributes(group, edited), ...policy(edited) });
+      await put(path`groups/${group.name}`, { ...withFairAttributes(group, edited), ...policy(edited) }, { isNew: false });
       say(t('Saved {name}', { name: group.name }));
-      reload();
     },
   });
 }
 
-function deleteGroup(group) {
+async function deleteGroup(name) {
+  const plan = await get(path`groups/${name}/plans/delete`);
   ask({
-    title: t('Delete {name}?', { name: group.name }),
-    text: t('This deletes the group’s committed offsets (current lag: {n} message{n:s}). Its dead letters are kept.', { n: group.lagMessages }),
-    typed: group.name,
+    title: t('Delete {name}?', { name }),
+    text: t('This deletes the group’s committed offsets (current lag: {n} message{n:s}). Its dead letters are kept.', { n: plan.unconsumed }),
+    typed: name,
     isDanger: true,
     action: t('Delete group'),
     async submit() {
-      await del(path`groups/${group.name}`);
-      say(t('Deleted {name}', { name: group.name }));
+      const { lagMessages } = await del(path`groups/${name}`);
+      say(t('Deleted {name}, which had a lag of {n} message{n:s}', { name, n: lagMessages }));
       go(['groups']);
     },
   });

@@ -5,7 +5,7 @@ import { useLoaded } from '../core/load.js';
 import { withoutSystemGroups } from '../core/names.js';
 import { change, go, route, to } from '../core/route.js';
 import { hasRole, may } from '../core/session.js';
-import { duration, number, t } from '../core/text.js';
+import { duration, exactDuration, number, t } from '../core/text.js';
 import { button, card, empty, head, link, tag } from '../parts/basics.js';
 import { ask, say } from '../parts/dialog.js';
 import { filterField } from '../parts/filter.js';
@@ -80,7 +80,7 @@ function create() {
 export function policyFields(group) {
   return [
     { name: 'retriesMax', type: 'number', min: 0, label: t('Maximum retries'), value: group.retriesMax, hint: t('A message becomes a dead letter after this many retries.') },
-    { name: 'retryDelays', needs: 'settings', label: t('Retry delays'), value: '', placeholder: group.retryDelays.length ? group.retryDelays.map((iso) => iso.slice(2).toLowerCase()).join(' ') : '10s 1m 10m', hint: t('For example 10s 1m 10m. The last delay repeats. Leave empty to keep the current delays.') },
+    { name: 'retryDelays', needs: 'settings', label: t('Retry delays'), value: '', needsUnit: true, placeholder: group.retryDelays.length ? group.retryDelays.map((iso) => iso.slice(2).toLowerCase()).join(' ') : '10s 1m 10m', hint: t('For example 10s 1m 10m. The last delay repeats. Leave empty to keep the current delays.') },
   ];
 }
 
@@ -91,8 +91,8 @@ export function policy({ retriesMax = '', retryDelays = '' }) {
   };
 }
 
-/** PT1M30S is 90 s. */
+/** PT1M30S is 1 min 30 s. */
 export function delayText(iso) {
   const [, hours = 0, minutes = 0, seconds = 0] = /^PT(?:(\d+)H)?(?:(\d+)M)?(?:([\d.]+)S)?$/.exec(iso) || [];
-  return duration(Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds));
+  return exactDuration(Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds));
 }

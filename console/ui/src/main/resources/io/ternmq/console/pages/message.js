@@ -32,7 +32,7 @@ export const Message = defineComponent(() => {
       data ? h('div', { class: 'split' }, [
         h('div', [
           card(t('Trace'), null, h('ol', { class: 'trace' }, [
-            step('good', clock(data.message.sent), t('Message sent'), t('from {address}', { address: data.message.sender })),
+            step('good', clock(data.message.sent), t('Message sent'), data.message.sender && t('from {address}', { address: data.message.sender })),
             step('good', clock(data.message.stored), t('Message stored'), t('Partition {partition}, offset {offset}', placeOf(data.message))),
             ...data.reports.map(report),
           ]), h('p', { class: 'pad muted' }, data.reported

@@ -1,8 +1,8 @@
 // The messages of a topic: a list on the left, the chosen one on the right.
-import { defineComponent, h, onUnmounted, watch } from '../lib/vue.js';
-import { get, path } from '../core/api.js';
-import { useLoaded } from '../core/load.js';
-import { base64Of, headersOf, keyOf, preview, propertiesOf, rawKeyOf } from '../core/message.js';
+import { defineComponent, h } from '../lib/vue.js';
+import { get, path, server } from '../core/api.js';
+import { search, useLoaded } from '../core/load.js';
+import { base64Of, headersOf, keyOf, preview, propertiesOf } from '../core/message.js';
 import { partitionOf, placeOf } from '../core/partition.js';
 import { change, route, to } from '../core/route.js';
 import { hasRole, may } from '../core/session.js';
@@ -16,11 +16,10 @@ import { pager, table } from '../parts/table.js';
 
 const PREVIEW_BYTES = 400;
 const PAGE_COUNT = 50;
-const SEARCH_MS = 3000;
-const ENOUGH_MATCHES = 20;
 const PARTITIONS_LISTED_MAX = 256;
 const LIVE_MAX = 200;
-const FOLLOWED = { text: 1, key: 1, 'ordering-key': 1, tag: 1, sql: 1 };
+const LIVE_MS = 1000;
+const CATCH_UP_MS = 200;
 
 /** The label of each search mode. */
 const BY = { text: phrase('Body contains'), field: phrase('JSON field'), 'key-field': phrase('Field of the key'), key: phrase('Key'), 'ordering-key': phrase('Ordering key'), 'binary-key': phrase('Binary key'), tag: phrase('Tag'), id: phrase('Message ID'), sql: phrase('SQL filter') };
@@ -33,108 +32,121 @@ function filterOf(by, q) {
   return { [by && by !== 'id' ? by : 'text']: by === 'binary-key' ? base64Of(q) : q };
 }
 
-function queryOf({ order, number: partitionNumber, partition, broker, from, to: until, offset, by, q, cursor }) {
+/** The URL's query without the filters that the page hides. */
+function inForce({ at, tab, live, offset, ...query }) {
+  if (query.by === 'id') return { by: 'id', q: query.q, cursor: query.cursor };
+  return { ...query, offset: query.number || query.partition ? offset : undefined };
+}
+
+const isById = ({ by, q }) => by === 'id' && Boolean(q);
+const orderOf = ({ order, offset }) => order || (offset ? 'oldest' : 'newest');
+
+function filtersOf({ number: partitionNumber, partition, broker, from, to: until, by, q }) {
   return {
-    order: offset ? undefined : order, offset, ...(partitionNumber ? { 'partition-number': partitionNumber } : { partition, broker }),
-    from: from && new Date(from).toISOString(), to: until && new Date(until).toISOString(),
-    ...filterOf(by, q), cursor,
+    ...(partitionNumber ? { 'partition-number': partitionNumber } : { partition, broker }),
+    from: from && new Date(from).toISOString(), to: until && new Date(until).toISOString(), ...filterOf(by, q),
   };
 }
 
-/** The list's filters, from its first page on. */
-const exported = (query) => queryOf({ ...query, cursor: undefined });
-
-/** Loads one page. A filtered scan may return few messages and a cursor; it is then continued for a limited time. */
-async function find(topic, query, signal) {
-  const where = path`topics/${topic}/messages`;
-  if (query.by === 'id' && query.q) {
-    const found = await get(where + '/' + encodeURIComponent(query.q.trim()), {}, signal);
-    return { items: [found] };
-  }
-  const wanted = { ...queryOf(query), limit: PAGE_COUNT, 'body-max': PREVIEW_BYTES };
-  const until = Date.now() + SEARCH_MS;
-  let page = await get(where, wanted, signal);
-  const items = [...page.items];
-  let undecoded = page.undecoded ?? 0;
-  while (page.next && items.length < ENOUGH_MATCHES && Date.now() < until) {
-    page = await get(where, { ...wanted, cursor: page.next }, signal);
-    items.push(...page.items);
-    undecoded += page.undecoded ?? 0;
-  }
-  return { items, next: page.next, paused: page.paused && items.length < ENOUGH_MATCHES, undecoded };
+/** The default order is left out, because a key is looked up in the index only without one. */
+function queryOf(query) {
+  const isDefault = orderOf(query) === 'newest' && !query.offset && !query.from;
+  return { ...filtersOf(query), offset: query.offset, order: isDefault ? undefined : orderOf(query) };
 }
+
+async function find(topic, query, signal) {
+  if (isById(query)) return { items: [await get(path`topics/${topic}/messages/${query.q.trim()}`, {}, signal)] };
+  return search(path`topics/${topic}/messages`, { ...queryOf(query), cursor: query.cursor, limit: PAGE_COUNT, 'body-max': PREVIEW_BYTES }, signal);
+}
+
+const newestFirst = (one, other) => Date.parse(other.stored) - Date.parse(one.stored)
+  || partitionOf(one).localeCompare(partitionOf(other)) || other.offset - one.offset;
+
+/** Adds the new messages to the previous list. The first call takes the topic's end before it lists, so that there is no gap. */
+async function follow(topic, query, signal, previous) {
+  const news = await get(path`topics/${topic}/tail`, { ...filtersOf(query), cursor: previous?.end, limit: LIVE_MAX, 'body-max': PREVIEW_BYTES }, signal);
+  const list = previous || await find(topic, query, signal);
+  const all = [...new Map([...list.items, ...news.items].map((message) => [place(message), message])).values()].sort(newestFirst);
+  return {
+    ...list, ...(all.length > LIVE_MAX && { next: undefined, paused: false, isCut: true }),
+    items: all.slice(0, LIVE_MAX), undecoded: list.undecoded + (news.undecoded ?? 0), end: news.next, isBehind: news.paused,
+  };
+}
+
+const FIRST_PARTITION = { number: '0' };
 
 export const Messages = defineComponent({
   props: { topic: String, partitions: Number },
   setup(props) {
-    const mayFollow = () => (hasRole('reader') || !props.topic.startsWith('%')) && !(['field', 'key-field'].includes(route.query.by) && route.query.q);
-    const isLive = () => mayFollow() && route.query.live && !route.query.cursor;
-    const shown = () => {
-      const { at, tab, live, ...query } = route.query;
-      return query;
-    };
-    const list = useLoaded(shown, (signal) => find(props.topic, route.query, signal));
-    let stream = null;
-    watch(() => [Boolean(isLive()), JSON.stringify(shown())], () => {
-      if (stream) stream.close();
-      stream = isLive() ? follow() : null;
-    }, { immediate: true });
-    onUnmounted(() => stream && stream.close());
-
-    /** Prepends new messages as they arrive, up to a limit. */
-    function follow() {
-      const { by = 'text', q } = route.query;
-      const source = new EventSource('api/v1/events?' + new URLSearchParams({ tail: props.topic, ...(by in FOLLOWED ? filterOf(by, q) : {}) }));
-      source.addEventListener('messages', (event) => {
-        const news = JSON.parse(event.data).reverse()
-          .filter((message) => by !== 'binary-key' || !q || rawKeyOf(message) === '0x' + q.trim().toLowerCase().replace(/^0x/, ''));
-        if (list.data) list.data = { items: [...news, ...list.data.items].slice(0, LIVE_MAX) };
+    const shown = () => inForce(route.query);
+    const mayFollow = () => (hasRole('reader') || !props.topic.startsWith('%')) && !isById(shown());
+    const isLive = () => Boolean(route.query.live) && mayFollow() && orderOf(shown()) === 'newest' && !shown().offset && !shown().cursor;
+    // A shard that was missing has no end yet, so the list begins again when the shard returns.
+    const list = useLoaded(() => [shown(), isLive(), server.missing.join()], async (signal, previous) => {
+      const read = (query) => (isLive() ? follow : find)(props.topic, query, signal, previous);
+      const ofOne = async () => ({ ...await read({ ...shown(), ...FIRST_PARTITION }), isOfOne: true });
+      return previous?.isOfOne ? ofOne() : read(shown()).catch((failure) => {
+        if (failure.field === 'partition' && failure.value === 'none') return ofOne();
+        throw failure;
       });
-      return source;
-    }
+    }, { every: () => isLive() && (list.data?.isBehind ? CATCH_UP_MS : LIVE_MS) });
 
     function tools() {
-      const { live, by, q } = route.query;
-      const isSingle = by === 'id' && Boolean(q); // its panel has Download
+      const exported = () => queryOf({ ...shown(), ...(list.data?.isOfOne && FIRST_PARTITION) });
       return h('span', { class: 'tools' }, [
-        list.isLoading && !live && h('span', t('Searching…')),
+        list.isLoading && h('span', t('Searching…')),
         mayFollow() && h('button', {
-          type: 'button', 'aria-pressed': String(Boolean(live)), class: ['small', { primary: live }], title: t('Show new messages as they arrive'),
-          onClick: () => change({ live: live ? '' : 1, cursor: '', order: '' }),
+          type: 'button', 'aria-pressed': String(isLive()), class: ['small', { primary: isLive() }], title: t('Show new messages as they arrive'),
+          onClick: () => change({ live: isLive() ? '' : 1, cursor: '', order: '', offset: '' }),
         }, t('Live')),
-        !isSingle && button(t('Export'), () => exportMessages(path`topics/${props.topic}/messages/export`, exported(route.query)), { isSmall: true }),
+        !isById(shown()) && button(t('Export'), () => exportMessages(path`topics/${props.topic}/messages/export`, exported()), { isSmall: true }),
       ]);
     }
 
+    function notices() {
+      return [
+        list.data?.isOfOne && h('p', { class: 'selection', role: 'status' }, t('The topic has too many partitions to list together, so this is partition 0. Enter another one above.')),
+        list.data?.isBehind && h('div', { class: 'selection', role: 'status' }, [
+          h('b', t('Live is behind.')), t('Newer messages are waiting.'), button(t('Jump to the newest'), () => list.reload(), { isSmall: true }),
+        ]),
+      ];
+    }
+
     /** A key alone is looked up in the index, which returns only one page. With an order, the topic is scanned. */
-    function keyLimitNotice() {
-      const { by, q, order, cursor } = route.query;
-      const mayHaveMore = q && (by === 'key' || by === 'binary-key') && !order && !cursor && list.data?.items.length >= PAGE_COUNT && !list.data.next;
-      return mayHaveMore && [t('Older messages may have this key too.'), ' ', button(t('List all, oldest first'), () => change({ order: 'oldest', live: '' }), { isSmall: true })];
+    function limitNotice() {
+      if (list.data?.isCut) return t('Live keeps the newest {n} messages.', { n: LIVE_MAX });
+      return list.data?.truncated && [t('Older messages may have this key too.'), ' ', button(t('List all, oldest first'), () => change({ order: 'oldest', live: '' }), { isSmall: true })];
+    }
+
+    function rangeFilters({ number: partitionNumber, partition, broker }) {
+      return [
+        filterField(t('Start time'), 'from', { type: 'datetime-local' }),
+        filterField(t('End time'), 'to', { type: 'datetime-local' }),
+        partition && !partitionNumber ? filterField(t('Partition'), 'partition', { type: 'number' })
+          : props.partitions > PARTITIONS_LISTED_MAX ? filterField(t('Partition'), 'number', { type: 'number' })
+            : filterChoice(t('Partition'), 'number', [['', t('All')], ...Array.from({ length: props.partitions }, (_, at) => [String(at), number(at)])]),
+        broker && !partitionNumber && filterChoice(t('Broker'), 'broker', [['', t('All')]]),
+        (partitionNumber || partition) && filterField(t('Offset'), 'offset', { type: 'number' }),
+      ];
     }
 
     return () => {
-      const { by = 'text', q, at } = route.query;
-      const isFiltered = q || route.query.from || route.query.to || route.query.number || route.query.partition || route.query.broker;
+      const query = shown();
+      const { by = 'text', q } = query;
+      const { at } = route.query;
+      const isFiltered = q || query.from || query.to || query.number || query.partition || query.broker || list.data?.isOfOne;
       return [
         h('div', { class: 'filters' }, [
-          filterChoice(t('Order'), 'order', [['', t('Newest first')], ['oldest', t('Oldest first')]]),
-          h('label', [t('Search by'), h('select', { onChange: (event) => change({ by: event.target.value, cursor: '' }) },
-            Object.entries(BY).map(([value, text]) => h('option', { value, selected: value === by }, t(text))))]),
+          by !== 'id' && filterChoice(t('Order'), 'order', [['newest', t('Newest first')], ['oldest', t('Oldest first')]], orderOf(query)),
+          filterChoice(t('Search by'), 'by', Object.entries(BY).map(([value, text]) => [value, t(text)]), by),
           filterField(t(BY[by] || BY.text), 'q', { isWide: true, placeholder: HINTS[by] }),
-          filterField(t('Start time'), 'from', { type: 'datetime-local' }),
-          filterField(t('End time'), 'to', { type: 'datetime-local' }),
-          props.partitions > 0 && props.partitions <= PARTITIONS_LISTED_MAX && filterChoice(t('Partition'), 'number',
-            [['', t('All')], ...Array.from({ length: props.partitions }, (_, partition) => [String(partition), number(partition)])]),
-          props.partitions > PARTITIONS_LISTED_MAX && filterField(t('Partition'), 'number', { type: 'number' }),
-          route.query.broker && filterChoice(t('Broker'), 'broker', [['', t('All')], [route.query.broker, route.query.broker]]),
-          (route.query.number || route.query.partition) && filterField(t('Offset'), 'offset', { type: 'number' }),
+          by !== 'id' && rangeFilters(query),
         ]),
         h('div', { class: ['split wide-list', { choosing: at }] }, [
-          h('div', { class: 'list' }, card(t('Messages'), tools(), ...table(t('Messages'), columns(props.topic), list, {
-            key: place, chosen: (message) => place(message) === at, foot: pager(list, keyLimitNotice()),
-            none: isFiltered
-              ? empty(route.query.cursor ? t('No further matches') : t('No matching messages'), null, [
+          h('div', { class: 'list' }, card(t('Messages'), tools(), notices(), ...table(t('Messages'), columns(props.topic), list, {
+            key: place, chosen: (message) => place(message) === at, foot: pager(list, limitNotice()),
+            none: isFiltered || query.cursor
+              ? empty(query.cursor ? t('No further matches') : t('No matching messages'), null, [
                 q && by === 'key' && button(t('Search by ordering key'), () => change({ by: 'ordering-key', cursor: '' })), ' ',
                 button(t('Show all'), () => change({ q: '', from: '', to: '', number: '', partition: '', broker: '', offset: '', cursor: '' })),
               ])
@@ -178,7 +190,7 @@ const Chosen = defineComponent({
       h('p', { class: 'back' }, link('← ' + t('Back to list'), to(route.parts, { ...route.query, at: '' }))),
       message.problem ? problemBox(message.problem, message.reload)
         : !message.data ? waiting()
-          : message.data.isGone ? empty(t('Message not found'), t('The message was deleted by retention.'))
+          : message.data.isGone ? empty(t('Message not found'), t('The message was deleted by retention or a purge.'))
             : messageView(message.data, props.topic),
     ]);
   },
@@ -205,7 +217,7 @@ export function messageView(message, topic, { actions, more = [] } = {}) {
     facts([
       ...more,
       [t('Stored at'), fullTime(message.stored)],
-      [t('Sent at'), [fullTime(message.sent), h('span', { class: 'muted' }, ' ' + t('from {address}', { address: message.sender }))]],
+      [t('Sent at'), [fullTime(message.sent), message.sender && h('span', { class: 'muted' }, ' ' + t('from {address}', { address: message.sender }))]],
       [t('Partition'), partitionOf(message)],
       [t('Offset'), number(message.offset)],
       [t('Broker'), message.broker && mono(message.broker)],

@@ -26,26 +26,19 @@ export const Mqtt = defineComponent(() => {
     h('nav', { class: 'tabs', 'aria-label': t('MQTT sections') }, Object.entries(TABS).map(([tab, { title, count }]) =>
       h('a', { href: to(['mqtt'], { tab }), 'aria-current': tab === chosen() ? 'page' : undefined },
         t(title) + (counts.data ? ' · ' + number(counts.data[count]) : '')))),
-    h(List, { key: chosen(), tab: chosen(), onChanged: () => counts.reload({ isQuiet: true }) }),
+    h(List, { key: chosen(), tab: chosen() }),
   ];
 });
 
-const List = defineComponent(({ tab }, { emit }) => {
+const List = defineComponent(({ tab }) => {
   const query = () => Object.fromEntries([...TABS[tab].filters, 'cursor'].map((name) => [name, route.query[name]]));
   const list = useLoaded(query, (signal) => get('mqtt/' + tab, query(), signal), { every: 10000 });
 
-  /** Asks before a deletion, whose `run` results in the notification. */
-  const confirm = (title, text, run) => ask({
-    title, text, isDanger: true, action: t('Delete'),
-    async submit() {
-      say(await run());
-      list.reload({ isQuiet: true });
-      emit('changed');
-    },
-  });
+  return () => TABS[tab].show(list);
+}, { props: ['tab'] });
 
-  return () => TABS[tab].show(list, confirm);
-}, { props: ['tab'], emits: ['changed'] });
+/** Asks before a deletion, whose `run` results in the notification. */
+const confirm = (title, text, run) => ask({ title, text, isDanger: true, action: t('Delete'), submit: async () => say(await run()) });
 
 const status = ({ connected }) => (connected ? tag(t('connected'), 'good') : tag(t('offline')));
 
@@ -53,7 +46,7 @@ const deleteColumn = (onDelete) => (hasRole('operator') ? [{
   title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (row) => button(t('Delete'), () => onDelete(row), { isSmall: true }),
 }] : []);
 
-function sessions(list, confirm) {
+function sessions(list) {
   const remove = ({ clientId: name }) => confirm(t('Delete the session of {name}?', { name }),
     t('The client is disconnected, and loses its subscriptions and queued messages. It can connect again.'),
     () => del('mqtt/sessions', { client: name }).then(() => t('Deleted {name}', { name })));
@@ -77,7 +70,7 @@ function sessions(list, confirm) {
   ];
 }
 
-function subscriptions(list, confirm) {
+function subscriptions(list) {
   const remove = ({ clientId, filter }) => confirm(t('Delete {name}?', { name: filter }),
     t('{client} stops receiving these messages, and is not notified.', { client: clientId }),
     () => del('mqtt/subscriptions', { client: clientId, filter }).then(() => t('Deleted {name}', { name: filter })));
@@ -96,19 +89,27 @@ function subscriptions(list, confirm) {
   ];
 }
 
-function retained(list, confirm) {
-  const remove = (filter) => confirm(t('Delete the retained messages of {filter}?', { filter }),
-    t('New subscribers will no longer receive them.'),
-    async () => {
-      let n = 0;
-      let cursor;
-      do {
-        const { deleted, next } = await del('mqtt/retained', { filter, cursor });
-        n += deleted;
-        cursor = next;
-      } while (cursor);
-      return t('Deleted {n} message{n:s}', { n });
+/** Sums `count(response)` over all pages of `step(cursor)`. */
+async function total(step, count) {
+  let sum = 0;
+  let page = {};
+  do {
+    page = await step(page.next);
+    sum += count(page);
+  } while (page.next);
+  return sum;
+}
+
+function retained(list) {
+  async function remove(filter) {
+    const count = () => total((cursor) => get('mqtt/retained', { filter, cursor, limit: 1000, 'body-max': 0 }), ({ items }) => items.length);
+    const planned = await count();
+    confirm(t('Delete {n} retained message{n:s} of {filter}?', { n: planned, filter }), t('New subscribers will no longer receive them.'), async () => {
+      const n = await count();
+      if (n > planned) throw new Error(t('The filter now matches {n} messages, so nothing was deleted.', { n }));
+      return t('Deleted {n} message{n:s}', { n: await total((cursor) => del('mqtt/retained', { filter, cursor }), ({ deleted }) => deleted) });
     });
+  }
   return [
     h('div', { class: 'filters' }, [
       filterField(t('MQTT filter'), 'filter', { isWide: true, placeholder: 'sensors/+/temp' }),

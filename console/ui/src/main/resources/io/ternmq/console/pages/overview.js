@@ -6,12 +6,13 @@ import { withoutSystemGroups } from '../core/names.js';
 import { change, route, to } from '../core/route.js';
 import { has, hasRole } from '../core/session.js';
 import { bytes, duration, number, percent, rate, t } from '../core/text.js';
-import { button, card, copy, head, link, segmented, tag } from '../parts/basics.js';
+import { button, card, copy, firstProblem, head, link, segmented, tag } from '../parts/basics.js';
 import { Chart, legend, spark } from '../parts/chart.js';
 import { say } from '../parts/dialog.js';
 import { Problems } from '../parts/problems.js';
 import { Storage } from '../parts/storage.js';
 import { table } from '../parts/table.js';
+import { mayCreate } from './topics.js';
 
 const SPANS = { hour: 3600, day: 86400, month: 30 * 86400 };
 const ROWS = 8;
@@ -45,6 +46,7 @@ export const Overview = defineComponent((props) => {
       head(t('Overview'), null, isNew || !isReader || !has('history') ? null : segmented(t('Time range'),
         [['hour', t('1 h')], ['day', t('24 h')], ['month', t('30 d')]], chosen(), (value) => change({ span: value }, { isStep: false }))),
       h(Problems, { problems: problems.value, pages: props.pages }),
+      firstProblem(host, history, flows),
       isNew ? firstSteps() : [
         isReader && figures(now, host.data),
         isReader && has('history') && charts(history.data),
@@ -114,7 +116,7 @@ function firstSteps() {
     ])),
     h('p', { class: 'muted' }, [
       has('settings') && t('RocketMQ clients work without changes.'), ' ',
-      link(t('Create topic'), to(['topics'], { new: 1 })),
+      mayCreate() && link(t('Create topic'), to(['topics'], { new: 1 })),
     ]),
   ]));
 }

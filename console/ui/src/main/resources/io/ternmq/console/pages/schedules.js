@@ -4,9 +4,10 @@ import { del, get, path, post, put } from '../core/api.js';
 import { propertiesFrom } from '../core/editing.js';
 import { useLoaded } from '../core/load.js';
 import { change, route, to } from '../core/route.js';
-import { fullTime, number, phrase, t, time } from '../core/text.js';
+import { mayControl } from '../core/session.js';
+import { number, phrase, t, time, zonedTime } from '../core/text.js';
 import { button, card, clock, empty, facts, head, link, mono, problemBox, tag } from '../parts/basics.js';
-import { ask, say } from '../parts/dialog.js';
+import { act, ask, say } from '../parts/dialog.js';
 import { filterField } from '../parts/filter.js';
 import { keysFrom, messageFields } from '../parts/send.js';
 import { pager, table } from '../parts/table.js';
@@ -20,44 +21,36 @@ export const Schedules = defineComponent(() => {
     return get('schedules', { text, cursor }, signal);
   }, { every: 3000 });
 
-  async function act(name, what, done) {
-    try {
-      await post(path`schedules/${name}/${what}`);
-      say(done);
-    } catch (failure) {
-      say(failure.message);
-    }
-    list.reload({ isQuiet: true });
-  }
+  const command = (name, what, notice) => act(() => post(path`schedules/${name}/${what}`).then(() => notice));
 
   return () => {
     const { at, text } = route.query;
     const chosen = list.data && list.data.items.find((one) => one.name === at);
     return [
-      head(t('Schedules'), null, button(t('Create schedule'), () => edit(null, list.reload), { kind: 'primary' })),
+      head(t('Schedules'), null, mayControl() && button(t('Create schedule'), () => edit(null), { kind: 'primary' })),
       h('div', { class: 'filters' }, filterField(t('Name contains'), 'text', { isWide: true })),
       h('div', { class: ['split', { choosing: chosen }] }, [
         h('div', { class: 'list' }, card(null, null, ...table(t('Schedules'), columns(), list, {
           key: (one) => one.name, chosen: (one) => one.name === at, foot: pager(list),
           none: text
             ? empty(t('No schedules match “{text}”', { text }), null, button(t('Show all'), () => change({ text: '' })))
-            : empty(t('No schedules yet'), t('A schedule sends a message on a cron expression or at a fixed interval.'), button(t('Create schedule'), () => edit(null, list.reload))),
+            : empty(t('No schedules yet'), t('A schedule sends a message on a cron expression or at a fixed interval.'), mayControl() && button(t('Create schedule'), () => edit(null))),
         }))),
         chosen ? h('section', { class: 'side card detail', 'aria-label': t('Schedule') }, [
           h('p', { class: 'back' }, link('← ' + t('Back to list'), to(route.parts, { ...route.query, at: '' }))),
           h('h2', { class: 'wrap' }, chosen.name),
-          h('div', { class: 'actions left' }, [
-            button(t('Run now'), () => act(chosen.name, 'run', t('Sent to {topic}', chosen)), { isSmall: true }),
+          mayControl(chosen.topic) && h('div', { class: 'actions left' }, [
+            button(t('Run now'), command(chosen.name, 'run', t('Sent to {topic}', chosen)), { isSmall: true }),
             chosen.paused
-              ? button(t('Resume'), () => act(chosen.name, 'resume', t('Resumed {name}', chosen)), { isSmall: true })
-              : button(t('Pause'), () => act(chosen.name, 'pause', t('Paused {name}', chosen)), { isSmall: true }),
-            button(t('Edit'), () => edit(chosen, list.reload), { isSmall: true }),
-            button(t('Delete'), () => remove(chosen, list.reload), { isSmall: true, kind: 'danger' }),
+              ? button(t('Resume'), command(chosen.name, 'resume', t('Resumed {name}', chosen)), { isSmall: true })
+              : button(t('Pause'), command(chosen.name, 'pause', t('Paused {name}', chosen)), { isSmall: true }),
+            button(t('Edit'), () => edit(chosen), { isSmall: true }),
+            button(t('Delete'), () => remove(chosen), { isSmall: true, kind: 'danger' }),
           ]),
           chosen.waiting && h('div', { class: 'problem' }, t('The current run is blocked: {reason}', { reason: chosen.waiting })),
           facts([
             [t('Trigger'), when(chosen)],
-            [t('Next runs'), chosen.paused ? t('paused') : chosen.next.map((moment) => h('div', fullTime(moment)))],
+            [t('Next runs'), chosen.paused ? t('paused') : chosen.next.map((moment) => h('div', zonedTime(moment, chosen.timeZone)))],
             [t('Missed runs'), t((MISSED.find(([value]) => value === chosen.missed) || ['', ''])[1])],
             [t('Topic'), link(chosen.topic, to(['topics', chosen.topic]))],
             [t('Key'), chosen.key && mono(chosen.key)],
@@ -93,11 +86,11 @@ const NextRuns = defineComponent({
     const times = useLoaded(() => [props.cron, props.form, props.timeZone], (signal) => (props.cron
       ? get('schedule-times', { cron: props.cron, form: props.form, timeZone: props.timeZone, count: 3 }, signal) : { items: [] }));
     return () => h('div', { role: 'status' }, times.problem ? problemBox(times.problem)
-      : [times.data && times.data.items.length > 0 && h('p', { class: 'muted' }, t('Next runs: {times}', { times: times.data.items.map(time).join(', ') }))]);
+      : [times.data && times.data.items.length > 0 && h('p', { class: 'muted' }, t('Next runs: {times}', { times: times.data.items.map((moment) => zonedTime(moment, props.timeZone)).join('; ') }))]);
   },
 });
 
-function edit(schedule, done) {
+function edit(schedule) {
   const isCron = (values) => values.kind === 'cron';
   ask({
     title: schedule ? t('Edit {name}', schedule) : t('Create schedule'),
@@ -108,7 +101,7 @@ function edit(schedule, done) {
       { name: 'cron', label: t('Cron expression'), value: schedule ? schedule.cron : '', placeholder: '30 2 * * *', isShown: isCron },
       { name: 'form', type: 'select', label: t('Cron format'), value: (schedule && schedule.form) || 'unix', options: FORMS.map(([value, text]) => [value, t(text)]), isShown: isCron },
       { name: 'timeZone', label: t('Time zone'), value: (schedule && schedule.timeZone) || Intl.DateTimeFormat().resolvedOptions().timeZone, isShown: isCron },
-      { name: 'every', label: t('Interval'), value: schedule ? schedule.every : '', placeholder: '10m', isShown: (values) => !isCron(values) },
+      { name: 'every', label: t('Interval'), value: schedule ? schedule.every : '', placeholder: '10m', needsUnit: true, isShown: (values) => !isCron(values) },
       { name: 'missed', type: 'select', label: t('Runs missed during an outage'), value: schedule ? schedule.missed : 'latest', options: MISSED.map(([value, text]) => [value, t(text)]) },
       { name: 'topic', label: t('Topic'), isRequired: true, value: schedule ? schedule.topic : '', placeholder: 'reports' },
       ...messageFields(schedule, Object.entries(schedule?.properties ?? {})),
@@ -130,12 +123,11 @@ function edit(schedule, done) {
       }, { isNew: !schedule });
       say(schedule ? t('Saved {name}', { name }) : t('Created {name}', { name }));
       change({ at: name });
-      done();
     },
   });
 }
 
-function remove(schedule, done) {
+function remove(schedule) {
   ask({
     title: t('Delete {name}?', schedule),
     text: t('The schedule stops running. Messages already sent are kept.'),
@@ -145,7 +137,6 @@ function remove(schedule, done) {
       await del(path`schedules/${schedule.name}`);
       say(t('Deleted {name}', schedule));
       change({ at: '' });
-      done();
     },
   });
 }

@@ -4,12 +4,13 @@ import { del, get, path, postText, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { change, route } from '../core/route.js';
 import { has, hasRole } from '../core/session.js';
-import { bytes, fullTime, settingDoc, t } from '../core/text.js';
-import { button, card, facts, head, mono, tag } from '../parts/basics.js';
+import { bytes, fullTime, phrase, settingDoc, t } from '../core/text.js';
+import { button, card, facts, firstProblem, head, mono, tag } from '../parts/basics.js';
 import { download } from '../parts/body.js';
 import { ask, say } from '../parts/dialog.js';
 import { filterField } from '../parts/filter.js';
 import { table } from '../parts/table.js';
+import { retentionReview } from './topic.js';
 
 export const Settings = defineComponent(() => {
   const settings = useLoaded(() => 0, (signal) => get('settings', {}, signal), { every: 3000 });
@@ -27,10 +28,11 @@ export const Settings = defineComponent(() => {
     return [
       head(t('Settings'), null, [
         upgrade.data && upgrade.data.level < upgrade.data.newestLevel && hasRole('admin')
-          && button(t('Finalize upgrade'), () => finalizeUpgrade(upgrade.data.newestLevel, upgrade.reload)),
-        shards.data && hasRole('operator') && button(t('Add shard'), () => addShard(shards.data.count + 1, shards.reload)),
-        button(t('Export definitions'), exportDefinitions), button(t('Import'), importDefinitions),
+          && button(t('Finalize upgrade'), () => finalizeUpgrade(upgrade.data.newestLevel)),
+        shards.data && hasRole('operator') && button(t('Add shard'), () => addShard(shards.data.count + 1)),
+        button(t('Export definitions'), exportDefinitions), hasRole('operator') && button(t('Import'), importDefinitions),
       ]),
+      firstProblem(identity, shards, upgrade, host),
       card(t('Server'), null, h('div', { class: 'pad' }, facts([
         [t('Version'), server && server.product + ' ' + server.version],
         ...(upgrade.data ? [[t('Feature level'), String(upgrade.data.level)]] : []),
@@ -53,45 +55,50 @@ export const Settings = defineComponent(() => {
         { title: t('Value'), class: 'high given', cell: (one) => (one.value === '' ? '–' : mono(one.value)) },
         { title: t('Source'), class: 'high', cell: (one) => (one.source === 'default' ? h('span', { class: 'muted' }, t('default')) : tag(one.source)) },
         ...(hasRole('admin') && all.some((one) => one.isLive) ? [{ title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (one) => one.isLive && [
-          button(t('Edit'), () => edit(one, settings.reload), { isSmall: true }), ' ',
-          one.source === 'live' && button(t('Reset'), () => reset(one, settings.reload), { isSmall: true }),
+          button(t('Edit'), () => edit(one), { isSmall: true }), ' ',
+          one.source === 'live' && button(t('Reset'), () => reset(one), { isSmall: true }),
         ] }] : []),
       ], { data: settings.data && { items: found }, problem: settings.problem, reload: settings.reload }, { key: (one) => one.key })),
     ];
   };
 });
 
-const retentionWarning = (one) => one.key.startsWith('log.retention') ? ' ' + t('Messages beyond a lower limit are deleted within seconds.') : '';
+async function reviewOf({ key }, value) {
+  const [, limit] = /^log\.retention-(time|size)$/.exec(key) || [];
+  return limit && value && retentionReview({ ...await get('plans/retention', { [limit]: value }), isEstimate: true }, value);
+}
 
-function edit(one, done) {
+function edit(one) {
+  const example = { duration: '30s', size: '10GiB' }[/^a (duration|size)/.exec(one.expected)?.[1]];
   ask({
     title: one.key,
-    text: t('The value applies to all nodes without a restart, and overrides their configuration until it is reset.') + retentionWarning(one),
-    fields: [{ name: 'value', label: t('Value'), value: one.value, hint: settingDoc(one), isRequired: true }],
+    text: t('The value applies to all nodes without a restart, and overrides their configuration until it is reset.'),
+    fields: [{ name: 'value', label: t('Value'), value: one.value, hint: settingDoc(one), isRequired: true, needsUnit: Boolean(example), placeholder: example }],
     action: t('Save'),
+    review: (values, { value }) => reviewOf(one, value),
     async submit(values, { value }) {
       if (value === undefined) return; // saving would turn the configured value into an override
       const saved = await put(path`settings/${one.key}`, { value });
       say(saved.warning ?? t('Saved {name}', { name: one.key }));
-      done();
     },
   });
 }
 
-function reset(one, done) {
+function reset(one) {
   ask({
     title: one.key,
-    text: t('Each node returns to the value in its configuration.') + retentionWarning(one),
+    text: t('Each node returns to the value in its configuration.'),
+    more: () => facts([[t('Value'), one.configured && mono(one.value + ' → ' + one.configured)]]),
     action: t('Reset setting'),
+    review: () => reviewOf(one, one.configured),
     async submit() {
       await del(path`settings/${one.key}`);
       say(t('Saved {name}', { name: one.key }));
-      done();
     },
   });
 }
 
-function finalizeUpgrade(level, done) {
+function finalizeUpgrade(level) {
   ask({
     title: t('Finalize upgrade'),
     text: t('The feature level rises to {n}. The previous version cannot open the data afterwards.', { n: level }),
@@ -99,12 +106,11 @@ function finalizeUpgrade(level, done) {
     async submit() {
       await put('cluster/upgrade', { level });
       say(t('The upgrade is final'));
-      done();
     },
   });
 }
 
-function addShard(count, done) {
+function addShard(count) {
   ask({
     title: t('Add shard'),
     text: t('There will be {n} shards. New topics use the new shard, and existing topics stay where they are. A shard cannot be removed.', { n: count }),
@@ -112,7 +118,6 @@ function addShard(count, done) {
     async submit() {
       await put('cluster/shards', { count });
       say(t('The shard was added'));
-      done();
     },
   });
 }
@@ -122,16 +127,34 @@ async function exportDefinitions() {
   download('ternmq-definitions.json', [JSON.stringify(definitions, null, 2)], 'application/json');
 }
 
+const CHANGES = { create: phrase('Create'), update: phrase('Edit') };
+
+function changeLine({ action, kind, name, fields, deletes }) {
+  return h('li', [
+    h('b', t(CHANGES[action])), ' ', mono(kind + ' ' + name),
+    action === 'update' && fields.map(({ field, from = '–', to = '–' }) => h('div', mono(`${field}: ${from} → ${to}`))),
+    deletes && h('div', h('b', t('Deletes: {text}', { text: deletes }))),
+  ]);
+}
+
 function importDefinitions() {
   ask({
     title: t('Import definitions'),
-    text: t('Creates or updates the topics, groups and schedules in the document. Messages and all other definitions stay unchanged.'),
+    text: t('Creates or updates each entry of the document, including alert rules, channels and users. You see the changes first.'),
     isWide: true,
     fields: [{ name: 'document', type: 'textarea', rows: 14, isRequired: true, label: t('Exported definitions (JSON)') }],
-    action: t('Import'),
+    action: t('Show the changes'),
+    async review({ document }) {
+      const { changes, notes } = await postText('definitions/apply', document, { preview: true });
+      return {
+        id: JSON.stringify(changes.map(({ deletes, ...change }) => change)),
+        show: () => [changes.length > 0 ? h('ul', changes.map(changeLine)) : t('The server already matches the document.'), notes.map((note) => h('p', note))],
+        action: t('Import {n} change{n:s}', { n: changes.length }),
+      };
+    },
     async submit({ document }) {
-      await postText('definitions', document);
-      say(t('Imported'));
+      const { changes } = await postText('definitions/apply', document);
+      say(t('Imported {n} change{n:s}', { n: changes.length }));
     },
   });
 }

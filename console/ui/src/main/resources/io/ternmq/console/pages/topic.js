@@ -40,12 +40,13 @@ export const Topic = defineComponent(() => {
           data.type !== 'any' && ' · ' + typeName(data.type),
         ]),
         [
-          may('manage', 'topic', name) && button(t('Edit'), () => changeTopic(data, topic.reload)),
-          may('manage', 'topic', name) && mayRetain(data) && button(t('Retention'), () => changeRetention(data, topic.reload)),
-          may('manage', 'topic', name) && data.purpose !== 'system' && button(t('Purge'), () => purgeTopic(data, topic.reload), { kind: 'danger', isDisabled: data.messages === 0 }),
-          may('manage', 'topic', name) && button(t('Delete'), () => deleteTopic(data), { kind: 'danger' }),
-          may('send', 'topic', name) && button(t('Send message'), () => sendTo(name), { kind: 'primary', isDisabled: !data.writable }),
+          may('manage', 'topic', name) && button(t('Edit'), () => changeTopic(data)),
+          may('manage', 'topic', name) && mayRetain(data) && button(t('Retention'), () => changeRetention(data)),
+          may('manage', 'topic', name) && data.purpose !== 'system' && button(t('Purge'), () => purgeTopic(name), { kind: 'danger' }),
+          may('manage', 'topic', name) && data.purpose !== 'system' && button(t('Delete'), () => deleteTopic(name), { kind: 'danger' }),
+          may('send', 'topic', name) && data.purpose !== 'system' && button(t('Send message'), () => sendTo(name), { kind: 'primary', isDisabled: !data.writable }),
         ]),
+      problemBox(topic.problem, topic.reload),
       has('kafka-transactions') && h(KafkaTransactions, { topic: name }),
       h('nav', { class: 'tabs', 'aria-label': t('Topic sections') }, tabs.map((value) =>
         h('a', { href: to(['topics', name], { tab: value === 'messages' ? '' : value }), 'aria-current': value === tab ? 'page' : undefined }, t(TABS[value])))),
@@ -93,7 +94,7 @@ const Consumers = defineComponent({
       const until = Date.now() / 1000;
       return h('div', { class: 'grid two' }, [
         card(t('Groups'), null, ...table(t('Groups'), columns(), list, { key: (row) => row.group })),
-        has('history') && card(t('Messages in per second'), t('Last hour'), flow.data && h(Chart, { series: [{ name: t('In'), points: flow.data.items }], from: until - 3600, to: until })),
+        has('history') && card(t('Messages in per second'), t('Last hour'), problemBox(flow.problem, flow.reload), flow.data && h(Chart, { series: [{ name: t('In'), points: flow.data.items }], from: until - 3600, to: until })),
       ]);
     };
   },
@@ -128,42 +129,62 @@ function retention(topic) {
   return topic.attributes[SIZE] ? t('{time}, and {size} per partition', { time, size: topic.attributes[SIZE] }) : time;
 }
 
-function changeRetention(topic, reload) {
+function changeRetention(topic) {
+  function changes(values, edited) {
+    const time = { default: '', time: values[TIME].trim() }[values.keep] ?? values.keep;
+    return { [TIME]: 'keep' in edited || TIME in edited ? time : undefined, [SIZE]: edited[SIZE]?.trim() };
+  }
   ask({
     title: t('Retention of {name}', { name: topic.name }),
     text: t('Messages beyond a lower limit are deleted within seconds.'),
     fields: [
       { name: 'keep', label: t('Keep messages'), type: 'select', value: keepOf(topic), options: Object.entries(KEEPS).map(([value, name]) => [value, t(name)]) },
-      { name: TIME, label: t('Retention time'), value: keepOf(topic) === 'time' ? topic.attributes[TIME] : '', placeholder: '30d', isRequired: true, isShown: (values) => values.keep === 'time', hint: t('For example 30m, 12h or 90d.') },
-      { name: SIZE, label: t('Size limit per partition'), value: topic.attributes[SIZE], placeholder: '10g', hint: t('Beyond it, the oldest messages are deleted, consumed or not. Empty for no limit.') },
+      { name: TIME, label: t('Retention time'), value: keepOf(topic) === 'time' ? topic.attributes[TIME] : '', placeholder: '30d', needsUnit: true, isRequired: true, isShown: (values) => values.keep === 'time', hint: t('For example 30m, 12h or 90d.') },
+      { name: SIZE, label: t('Size limit per partition'), value: topic.attributes[SIZE], placeholder: '10g', needsUnit: true, hint: t('Beyond it, the oldest messages are deleted, consumed or not. Empty for no limit.') },
     ],
     action: t('Save'),
+    async review(values, edited) {
+      const [time, size] = Object.values(changes(values, edited)).map((value) => (value === '' ? 'default' : value));
+      return retentionReview(await get(path`topics/${topic.name}/plans/retention`, { time, size }), [time, size]);
+    },
     async submit(values, edited) {
-      const time = { default: '', time: values[TIME].trim() }[values.keep] ?? values.keep;
-      const attributes = { [TIME]: 'keep' in edited || TIME in edited ? time : undefined, [SIZE]: edited[SIZE]?.trim() };
-      await put(path`topics/${topic.name}`, { attributes });
+      await put(path`topics/${topic.name}`, { attributes: changes(values, edited) }, { isNew: false });
       say(t('Saved {name}', { name: topic.name }));
-      reload();
     },
   });
 }
 
-function purgeTopic(topic, reload) {
+/** Asks before a retention that deletes messages at once. The count is not part of the id, because it grows as they age. */
+export function retentionReview({ messages, deleted, isEstimate }, limits) {
+  return deleted > 0 && {
+    id: JSON.stringify(limits),
+    show: () => (isEstimate
+      ? t('This deletes up to about {n} of {total} messages now, and later ones when they pass the limit.', { n: deleted, total: messages })
+      : t('This deletes {n} of {total} messages now, and later ones when they pass the limit.', { n: deleted, total: messages })),
+    action: t('Save and delete'),
+  };
+}
+
+async function purgeTopic(name) {
+  const plan = await get(path`topics/${name}/plans/purge`);
   ask({
-    title: t('Purge {name}?', { name: topic.name }),
-    text: t('This deletes {n} message{n:s}. The topic, its delayed messages, retry topics and dead letters stay. It cannot be undone.', { n: topic.messages }),
-    typed: topic.name,
+    title: t('Purge {name}?', { name }),
+    text: [
+      t('This deletes {n} message{n:s}. The topic, its delayed messages, retry topics and dead letters stay. It cannot be undone.', { n: plan.messages }),
+      ' ', t('Messages that arrive from now on stay.'),
+    ],
+    typed: name,
     isDanger: true,
-    action: t('Delete {n} message{n:s}', { n: topic.messages }),
+    action: t('Delete {n} message{n:s}', { n: plan.messages }),
     async submit() {
-      const { purged } = await post(path`topics/${topic.name}/purge`);
+      const before = plan.partitions.map(({ partitionNumber, endOffset }) => ({ partitionNumber, offset: endOffset }));
+      const { purged } = await post(path`topics/${name}/purge`, { before });
       say(t('Purged {n} message{n:s}', { n: purged }));
-      reload();
     },
   });
 }
 
-function changeTopic(topic, reload) {
+function changeTopic(topic) {
   ask({
     title: t('Edit {name}', { name: topic.name }),
     fields: [
@@ -174,24 +195,34 @@ function changeTopic(topic, reload) {
       { name: 'writable', needs: 'settings', label: t('Writable'), type: 'checkbox', value: topic.writable },
     ],
     action: t('Save'),
+    async review(values, { compacted }) {
+      const { messages } = compacted ? await get(path`topics/${topic.name}`) : {};
+      return messages > 0 && { id: 'compacted', show: () => t('Of its {n} message{n:s}, the topic will keep only the latest of each key.', { n: messages }), action: t('Save and delete') };
+    },
     async submit(values, { partitions, ...others }) {
-      await put(path`topics/${topic.name}`, { ...others, totalPartitions: partitions === undefined ? undefined : Number(partitions) });
+      await put(path`topics/${topic.name}`, { ...others, totalPartitions: partitions === undefined ? undefined : Number(partitions) }, { isNew: false });
       say(t('Saved {name}', { name: topic.name }));
-      reload();
     },
   });
 }
 
-function deleteTopic(topic) {
+async function deleteTopic(name) {
+  const plan = await get(path`topics/${name}/plans/delete`);
+  const count = plan.messages + plan.delayedMessages;
   ask({
-    title: t('Delete {name}?', { name: topic.name }),
-    text: t('This deletes {n} message{n:s} and all committed offsets of the topic. It cannot be undone.', { n: topic.messages }),
-    typed: topic.name,
+    title: t('Delete {name}?', { name }),
+    text: t('This deletes {n} message{n:s} and all committed offsets of the topic. It cannot be undone.', { n: count }),
+    more: () => facts([
+      [t('Delayed messages'), plan.delayedMessages > 0 && t('{n} of them', { n: plan.delayedMessages })],
+      [t('Schedules, deleted too'), plan.schedules.join(', ')],
+      [t('Groups that lose their offsets'), withoutSystemGroups({ items: plan.groups }).items.map(({ group }) => group).join(', ')],
+    ]),
+    typed: name,
     isDanger: true,
-    action: t('Delete {n} message{n:s}', { n: topic.messages }),
+    action: t('Delete {n} message{n:s}', { n: count }),
     async submit() {
-      await del(path`topics/${topic.name}`);
-      say(t('Deleted {name}', { name: topic.name }));
+      const { messages } = await del(path`topics/${name}`, { 'messages-max': count });
+      say(t('Deleted {name} with {n} stored message{n:s}', { name, n: messages }));
       go(['topics']);
     },
   });

@@ -14,12 +14,12 @@ export const TYPES = [['any', phrase('Any')], ['normal', phrase('Normal')], ['fi
 export const typeName = (type) => t((TYPES.find(([value]) => value === type) || [type, type])[1]);
 
 export const Topics = defineComponent(() => {
-  const topics = useLoaded(() => route.query, ({}) => get('topics', query()), { every: 5000 });
+  const topics = useLoaded(() => route.query, (signal) => get('topics', query(), signal), { every: 5000 });
   function query() {
     const { text, sort, cursor, all } = route.query;
     return { text, sort, cursor, all: all ? true : undefined };
   }
-  onMounted(() => route.query.new && create());
+  onMounted(() => route.query.new && mayCreate() && create());
 
   return () => {
     const { text = '', sort = 'name', all } = route.query;
@@ -79,6 +79,6 @@ function create() {
   });
 }
 
-function mayCreate() {
+export function mayCreate() {
   return may('manage', 'topic') || may('create', 'topic');
 }

@@ -4,8 +4,8 @@ import { get, path, post } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { preview } from '../core/message.js';
 import { to } from '../core/route.js';
-import { has, may } from '../core/session.js';
-import { duration, number, t } from '../core/text.js';
+import { has, may, mayControl } from '../core/session.js';
+import { duration, exactDuration, number, t } from '../core/text.js';
 import { button, card, clock, empty, head, link, mono, tag } from '../parts/basics.js';
 import { ask, say } from '../parts/dialog.js';
 import { table } from '../parts/table.js';
@@ -26,9 +26,9 @@ export const Transactions = defineComponent(() => {
       { title: t('Checks'), num: true, cell: (one) => number(one.checks) },
       { title: t('Next check'), class: 'keep', cell: (one) => clock(one.nextCheck) },
       { title: t('Body'), class: 'text', cell: (one) => one.message && mono(preview(one.message) ?? number(one.message.bodyBytes)) },
-      { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (one) => [
-        button(t('Commit'), () => decide(one, 'commit', list.reload), { isSmall: true }), ' ',
-        button(t('Roll back'), () => decide(one, 'rollback', list.reload), { isSmall: true }),
+      { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (one) => mayControl(one.topic) && [
+        button(t('Commit'), () => decide(one, 'commit'), { isSmall: true }), ' ',
+        button(t('Roll back'), () => decide(one, 'rollback'), { isSmall: true }),
       ] },
     ], list, {
       key: (one) => one.id + ' ' + one.broker,
@@ -51,11 +51,11 @@ export const KafkaTransactions = defineComponent({
       { title: t('Transactional id'), class: 'name', cell: (one) => one.transactionalId },
       { title: t('Producer id'), class: 'keep', cell: (one) => mono(one.producerId) },
       { title: t('Age'), num: true, cell: (one) => duration(one.ageSeconds) },
-      { title: t('Timeout'), num: true, cell: (one) => duration(one.timeoutMs / 1000) },
+      { title: t('Timeout'), num: true, cell: (one) => exactDuration(one.timeoutMs / 1000) },
       { title: t('Partitions'), class: 'name', cell: heldPartitions },
       { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (one) => {
         if (one.state !== 'ongoing') return tag(one.state === 'committing' ? t('committing') : t('aborting'), 'warn');
-        return may('send', 'transaction', one.transactionalId) ? button(t('Abort'), () => abort(one, list.reload), { isSmall: true }) : null;
+        return may('send', 'transaction', one.transactionalId) ? button(t('Abort'), () => abort(one), { isSmall: true }) : null;
       } },
     ];
     return () => {
@@ -78,7 +78,7 @@ function heldPartitions({ partitions, partitionCount }) {
   return partitionCount > PARTITIONS_SHOWN ? [...links, ` (+${number(partitionCount - PARTITIONS_SHOWN)})`] : links;
 }
 
-function abort(one, done) {
+function abort(one) {
   ask({
     title: t('Abort the transaction of {transactionalId}?', one),
     text: t('Its records in all topics are discarded, and its producer must restart. A Flink job that would commit it on recovery loses these records.'),
@@ -87,12 +87,11 @@ function abort(one, done) {
     async submit() {
       await post('kafka-transactions/abort', undefined, { transactionalId: one.transactionalId, number: one.number });
       say(t('Aborted'));
-      done();
     },
   });
 }
 
-function decide(one, how, done) {
+function decide(one, how) {
   const isCommit = how === 'commit';
   ask({
     title: isCommit ? t('Commit on behalf of the producer?') : t('Roll back on behalf of the producer?'),
@@ -104,7 +103,6 @@ function decide(one, how, done) {
     async submit() {
       await post(path`transactions/${String(one.id)}/${how}`, undefined, { broker: one.broker });
       say(isCommit ? t('Committed') : t('Rolled back'));
-      done();
     },
   });
 }

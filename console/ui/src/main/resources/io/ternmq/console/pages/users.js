@@ -17,36 +17,30 @@ const ROLES = {
   admin: [phrase('admin'), phrase('full access')],
 };
 
-const QUOTAS_REFRESH_MS = 5000;
+const REFRESH_MS = 5000;
 
-const useQuotas = () => useLoaded(() => 0, (signal) => has('quotas') && get('quotas', {}, signal), { every: QUOTAS_REFRESH_MS });
+const useQuotas = () => useLoaded(() => 0, (signal) => has('quotas') && get('quotas', {}, signal), { every: REFRESH_MS });
 
 export const Users = defineComponent(() => {
-  const users = useLoaded(() => 0, (signal) => get('users', {}, signal));
-  const tokens = useLoaded(() => 0, (signal) => get('tokens', {}, signal));
+  const users = useLoaded(() => 0, (signal) => get('users', {}, signal), { every: REFRESH_MS });
+  const tokens = useLoaded(() => 0, (signal) => get('tokens', {}, signal), { every: REFRESH_MS });
   const quotas = useQuotas();
-
-  function reload() {
-    users.reload({ isQuiet: true });
-    tokens.reload({ isQuiet: true });
-    quotas.reload({ isQuiet: true });
-  }
 
   return () => {
     const hasUsers = users.data && users.data.items.length > 0;
     return [
       head(t('Users'), null, hasUsers && [
-        button(t('Create token'), () => createToken(users.data.items, reload)),
-        button(t('Create user'), () => edit(null, reload), { kind: 'primary' }),
+        button(t('Create token'), () => createToken(users.data.items)),
+        button(t('Create user'), () => edit(null), { kind: 'primary' }),
       ]),
-      card(null, null, ...table(t('Users'), columns(reload), users, {
+      card(null, null, ...table(t('Users'), columns(), users, {
         key: (user) => user.name,
         none: empty(t('No users: every client has full access'),
           t('Creating the first administrator turns on authentication for all clients and for this console.'),
-          button(t('Create administrator'), () => edit(null, reload, true), { kind: 'primary' })),
+          button(t('Create administrator'), () => edit(null, true), { kind: 'primary' })),
       })),
-      hasUsers && has('quotas') && quotaCard(quotas, reload),
-      hasUsers && card(t('API tokens'), null, ...table(t('API tokens'), tokenColumns(reload), tokens, {
+      hasUsers && has('quotas') && quotaCard(quotas, true),
+      hasUsers && card(t('API tokens'), null, ...table(t('API tokens'), tokenColumns(), tokens, {
         key: (token) => token.id,
         none: empty(t('No tokens yet'), t('Programs use a token instead of a password to call the REST API.')),
       })),
@@ -57,25 +51,31 @@ export const Users = defineComponent(() => {
 /** The signed-in user's own rights, quota, password and tokens. */
 export const Account = defineComponent(() => {
   const { name, role, grants, hasPassword } = session.value;
-  const tokens = useLoaded(() => 0, (signal) => hasPassword && get('tokens', { user: name }, signal));
+  const tokens = useLoaded(() => 0, (signal) => hasPassword && get('tokens', { user: name }, signal), { every: REFRESH_MS });
   const quotas = useQuotas();
   // Besides the default quota, a user who is no administrator gets only the one that applies to it, which may be its team's.
   const isOwn = ({ user }) => (role === 'admin' ? user === name : user !== '*');
   const ownQuota = () => (quotas.data ? quotas.data.items.filter(isOwn) : []);
-  const reload = () => tokens.reload({ isQuiet: true });
   return () => [
     head(name, tag(t(ROLES[role][0])), hasPassword && [
-      button(t('Create token'), () => createToken([{ name }], reload)),
+      button(t('Create token'), () => createToken([{ name }])),
       button(t('Change password'), changePassword),
     ]),
     card(t('Grants'), null, h('div', { class: 'pad' }, grants.length > 0 ? grants.map(grantSummary) : t(ROLES[role][1]))),
     ownQuota().length > 0 && quotaCard({ data: { items: ownQuota() } }),
-    hasPassword && card(t('API tokens'), null, ...table(t('API tokens'), tokenColumns(reload), tokens, {
+    hasPassword && card(t('API tokens'), null, ...table(t('API tokens'), tokenColumns(), tokens, {
       key: (token) => token.id,
       none: empty(t('No tokens yet'), t('Programs use a token instead of a password to call the REST API.')),
     })),
   ];
 });
+
+/** A mistake in a password that nobody else can reset would lock its user out. */
+const repeatField = () => ({ name: 'repeated', type: 'password', label: t('Repeat the password'), isRequired: true });
+
+function requireRepeated({ password, repeated }) {
+  if (password !== repeated) throw new Error(t('The two passwords differ.'));
+}
 
 function changePassword() {
   ask({
@@ -84,44 +84,46 @@ function changePassword() {
     fields: [
       { name: 'currentPassword', type: 'password', label: t('Current password') },
       { name: 'password', type: 'password', label: t('New password') },
+      repeatField(),
     ],
     action: t('Save'),
-    async submit({ currentPassword, password }) {
+    async submit({ currentPassword, password, repeated }) {
+      requireRepeated({ password, repeated });
       await put('login/password', { currentPassword, password });
       server.needsToken = true;
     },
   });
 }
 
-function columns(done) {
+function columns() {
   return [
     { title: t('Name'), class: 'name', cell: (user) => user.name },
     { title: t('Role'), class: 'keep', cell: (user) => [tag(t(ROLES[user.role][0])), !user.enabled && [' ', tag(t('disabled'), 'warn')]] },
     { title: t('Grants'), class: 'wrap', cell: rightsSummary },
     { title: t('Created at'), class: 'keep', cell: (user) => clock(user.createdAt) },
     { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (user) => [
-      button(t('Edit'), () => edit(user, done), { isSmall: true }), ' ',
-      has('quotas') && [button(t('Set quota'), () => setQuota(user, done), { isSmall: true }), ' '],
-      button(t('Delete'), () => remove(user, done), { isSmall: true }),
+      button(t('Edit'), () => edit(user), { isSmall: true }), ' ',
+      has('quotas') && [button(t('Set quota'), () => setQuota(user), { isSmall: true }), ' '],
+      button(t('Delete'), () => remove(user), { isSmall: true }),
     ] },
   ];
 }
 
-function setQuota({ name }, done) {
-  get(path`users/${name}/quota`).then((quota) => editQuota(quota, done), (failure) => say(failure.message));
+async function setQuota({ name }) {
+  editQuota(await get(path`users/${name}/quota`));
 }
 
-function tokenColumns(done) {
+function tokenColumns() {
   return [
     { title: t('User'), class: 'name', cell: (token) => token.user },
     { title: t('Description'), class: 'wrap', cell: (token) => token.label || '–' },
     { title: t('Created at'), class: 'keep', cell: (token) => clock(token.createdAt) },
     { title: t('Expires at'), class: 'keep', cell: (token) => (token.expiresAt ? clock(token.expiresAt) : t('never')) },
-    { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (token) => button(t('Delete'), () => removeToken(token, done), { isSmall: true }) },
+    { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (token) => button(t('Delete'), () => removeToken(token), { isSmall: true }) },
   ];
 }
 
-function edit(user, done, isFirst) {
+function edit(user, isFirst) {
   const grants = reactive((user ? user.grants : []).map((grant) => ({ ...grant })));
   ask({
     title: user ? t('Edit {name}', user) : isFirst ? t('Create administrator') : t('Create user'),
@@ -133,7 +135,7 @@ function edit(user, done, isFirst) {
         options: Object.entries(ROLES).map(([role, [name, access]]) => [role, t('{role}: {access}', { role: t(name), access: t(access) })]),
       }]),
       { name: 'password', type: 'password', label: t('Password'), isRequired: isFirst, hint: user ? t('Leave empty to keep the current value') : t('For signing in to the console') },
-      ...(isFirst ? [] : [
+      ...(isFirst ? [repeatField()] : [
         { name: 'secret', type: 'password', label: t('Secret key'), hint: user ? t('Leave empty to keep the current value') : t('For RocketMQ clients; the user name is the access key') },
       ]),
       ...(user ? [{ name: 'enabled', type: 'checkbox', label: t('Enabled'), value: user.enabled }] : []),
@@ -141,6 +143,7 @@ function edit(user, done, isFirst) {
     more: () => !isFirst && grantForm(grants),
     action: user ? t('Save') : t('Create'),
     async submit(values, edited) {
+      if (isFirst) requireRepeated(values);
       const keepsGrants = isFirst || JSON.stringify(grants) === JSON.stringify(user?.grants);
       const name = user ? user.name : values.name.trim();
       await put(path`users/${name}`, {
@@ -149,12 +152,11 @@ function edit(user, done, isFirst) {
         enabled: edited.enabled,
       }, { isNew: !user });
       say(user ? t('Saved {name}', { name }) : t('Created {name}', { name }));
-      done();
     },
   });
 }
 
-function remove(user, done) {
+function remove(user) {
   ask({
     title: t('Delete {name}?', user),
     text: t('Requests from this user and its tokens will be rejected immediately.'),
@@ -163,23 +165,21 @@ function remove(user, done) {
     async submit() {
       await del(path`users/${user.name}`);
       say(t('Deleted {name}', user));
-      done();
     },
   });
 }
 
-function createToken(users, done) {
+function createToken(users) {
   ask({
     title: t('Create token'),
     fields: [
       { name: 'user', type: 'select', label: t('User'), value: users[0].name, options: users.map(({ name }) => [name, name]) },
       { name: 'label', label: t('Description'), placeholder: 'prometheus' },
-      { name: 'expiresIn', label: t('Expires in'), placeholder: '90d', hint: t('Leave empty for no expiry') },
+      { name: 'expiresIn', label: t('Expires in'), placeholder: '90d', needsUnit: true, hint: t('Leave empty for no expiry') },
     ],
     action: t('Create'),
     async submit({ user, label, expiresIn }) {
       const created = await post('tokens', { user, label, expiresIn: expiresIn || undefined });
-      done();
       show(created.token);
     },
   });
@@ -195,7 +195,7 @@ function show(token) {
   });
 }
 
-function removeToken(token, done) {
+function removeToken(token) {
   ask({
     title: t('Delete the token of {user}?', token),
     text: t('Requests with this token will be rejected immediately.'),
@@ -203,7 +203,6 @@ function removeToken(token, done) {
     action: t('Delete token'),
     async submit() {
       await del(path`tokens/${token.id}`);
-      done();
     },
   });
 }

@@ -2,6 +2,8 @@
 import { h } from '../lib/vue.js';
 import { fullTime, serverText, t, time } from '../core/text.js';
 
+const SEGMENTS_MAX = 6;
+
 export function button(label, onClick, { kind = '', isSmall = false, isDisabled = false, title } = {}) {
   return h('button', {
     type: 'button', class: [kind, { small: isSmall }], disabled: isDisabled, title, onClick,
@@ -24,6 +26,13 @@ export function segmented(name, options, chosen, onChoose) {
     h('button', {
       type: 'button', key: value, 'aria-pressed': String(value === chosen), onClick: () => onChoose(value),
     }, label)));
+}
+
+/** Like segmented(), for any number of options. */
+export function choice(name, options, chosen, onChoose) {
+  if (options.length <= SEGMENTS_MAX) return segmented(name, options, chosen, onChoose);
+  return h('label', [h('span', { class: 'unseen' }, name), h('select', { onChange: (event) => onChoose(event.target.value) },
+    options.map(([value, label]) => h('option', { key: value, value, selected: value === chosen }, label)))]);
 }
 
 /** A bar filled to a fraction between 0 and 1. */
@@ -59,18 +68,22 @@ export function facts(pairs) {
     .map(([name, value]) => [h('dt', name), h('dd', value)]));
 }
 
+export const problemTitle = (problem) => (problem.title ? serverText(problem.title) : t('Request failed'));
+export const problemDetail = (problem) => (problem.expected ? t('{field}: {value}. Expected: {expected}.', problem) : serverText(problem.message));
+
 /** An error message, with a Retry button if `retry` is given. */
 export function problemBox(problem, retry) {
   if (!problem) return null;
   return h('div', { class: 'problem', role: 'alert' }, [
-    h('div', [
-      h('strong', problem.title ? serverText(problem.title) : t('Request failed')),
-      h('p', problem.expected
-        ? t('{field}: {value}. Expected: {expected}.', problem)
-        : serverText(problem.message)),
-    ]),
+    h('div', [h('strong', problemTitle(problem)), h('p', problemDetail(problem))]),
     retry && button(t('Retry'), () => retry(), { isSmall: true }),
   ]);
+}
+
+/** The error of the first of these results of useLoaded that has one. */
+export function firstProblem(...loaded) {
+  const failed = loaded.find((one) => one.problem);
+  return failed && problemBox(failed.problem, failed.reload);
 }
 
 export function empty(title, text, action) {
@@ -87,9 +100,10 @@ export async function copy(text) {
   } catch {
     const field = document.createElement('textarea'); // pages served over plain HTTP have no clipboard API
     field.value = text;
-    document.body.append(field);
+    (document.querySelector('dialog[open]') || document.body).append(field); // a dialog makes the rest inert
     field.select();
-    document.execCommand('copy');
+    const isCopied = document.execCommand('copy');
     field.remove();
+    if (!isCopied) throw new Error(t('The browser has refused to copy.'));
   }
 }

@@ -17,9 +17,6 @@ export function download(name, parts, type) {
   setTimeout(() => URL.revokeObjectURL(link.href), 60000);
 }
 
-/** Base64 has three bytes in four characters. */
-const beginning = (message) => bytesOf({ ...message, body: message.body.slice(0, (HEX_BYTES_MAX / 3) * 4) });
-
 const FORMATS = { avro: 'Avro', protobuf: 'Protobuf', 'json-schema': 'JSON Schema' };
 
 /** Names the schema of a decoded body or key, or says why it was not decoded. */
@@ -27,11 +24,19 @@ export const schemaOf = (decoded) => decoded && (decoded.problem
   ? t('Not decoded: {reason}', { reason: decoded.problem })
   : t('{format}, schema {id}', { format: FORMATS[decoded.format], id: String(decoded.schemaId) }));
 
-/** The decoded body, indented unless it is truncated; null if there is none. */
-function decodedText({ decodedBody }) {
-  if (!decodedBody?.json) return null;
-  const isCut = decodedBody.truncated || decodedBody.json.length > SHOWN_BYTES_MAX;
-  return { isCut, text: isCut ? decodedBody.json.slice(0, SHOWN_BYTES_MAX) : indented(decodedBody.json) };
+/** The body in each format that it has, as [name, label, text(), isCut]. A limit of Infinity gives all that was loaded. */
+function viewsOf(message, charsMax, hexBytesMax) {
+  const { body, decodedBody, truncated } = message;
+  const isText = message.encoding !== 'base64';
+  const isCut = truncated || body.length > charsMax;
+  const json = isText && !isCut && indented(body);
+  const isDecodedCut = decodedBody?.truncated || decodedBody?.json?.length > charsMax;
+  return [
+    decodedBody?.json && ['decoded', t('Decoded'), () => (isDecodedCut ? decodedBody.json.slice(0, charsMax) : indented(decodedBody.json)), isDecodedCut],
+    json && ['json', 'JSON', () => json, false],
+    isText && ['text', t('Text'), () => body.slice(0, charsMax), isCut],
+    ['hex', t('Hex'), () => hex(bytesOf(message).subarray(0, hexBytesMax)), truncated || message.bodyBytes > hexBytesMax],
+  ].filter(Boolean);
 }
 
 export const Body = defineComponent({
@@ -39,31 +44,34 @@ export const Body = defineComponent({
   setup(props) {
     const chosen = ref(null);
 
+    const loadWhole = () => (props.message.truncated || props.message.decodedBody?.truncated ? props.loadAll() : props.message);
+
     async function save() {
-      const whole = props.message.truncated ? await props.loadAll() : props.message;
+      const whole = await loadWhole();
       download(whole.id + (indented(whole.body.slice(0, SHOWN_BYTES_MAX)) ? '.json' : '.bin'), [bytesOf(whole)], 'application/octet-stream');
+    }
+
+    async function copyWhole(view) {
+      const [, , text, isCut] = viewsOf(await loadWhole(), Infinity, Infinity).find(([name]) => name === view) || [];
+      if (text && !isCut) await copy(text());
+      say(text && !isCut ? t('Copied') : t('The body cannot be copied in this format. Download it instead.'));
     }
 
     return () => {
       const { message } = props;
-      const isCut = message.truncated || message.body.length > SHOWN_BYTES_MAX;
-      const isText = message.encoding !== 'base64';
-      const json = isText && !isCut ? indented(message.body) : null;
-      const decoded = decodedText(message);
-      const views = [decoded && ['decoded', t('Decoded')], json && ['json', 'JSON'], isText && ['text', t('Text')], ['hex', t('Hex')]].filter(Boolean);
-      const view = views.some(([name]) => name === chosen.value) ? chosen.value : views[0][0];
-      const text = view === 'decoded' ? decoded.text : view === 'json' ? json : view === 'text' ? message.body.slice(0, SHOWN_BYTES_MAX) : hex(beginning(message));
+      const views = viewsOf(message, SHOWN_BYTES_MAX, HEX_BYTES_MAX);
+      const [view, , text, isCut] = views.find(([name]) => name === chosen.value) || views[0];
       return h('div', [
         h('div', { class: 'actions left' }, [
           segmented(t('Body format'), views, view, (value) => (chosen.value = value)),
           h('span', { class: 'muted', style: { alignSelf: 'center' } }, bytes(message.bodyBytes)),
-          button(t('Copy'), async () => { await copy(text); say(t('Copied')); }, { isSmall: true }),
+          button(t('Copy'), () => copyWhole(view), { isSmall: true }),
           button(t('Download'), save, { isSmall: true }),
         ]),
         message.decodedBody && h('p', { class: 'muted wrap', style: { marginTop: '10px' } }, schemaOf(message.decodedBody)),
-        (view === 'decoded' ? decoded.isCut : isCut) && h('p', { class: 'muted' }, t('The body is truncated. Download it to see the rest.')),
+        isCut && h('p', { class: 'muted' }, t('The body is truncated. Copy or download it to see the rest.')),
         message.bodyBytes === 0 ? h('p', { class: 'muted' }, message.binary?.nullBody ? t('The value is null.') : t('The body is empty.'))
-          : h('pre', { tabindex: 0, 'aria-label': t('Body'), style: { marginTop: '10px', whiteSpace: view === 'hex' ? 'pre' : undefined } }, text),
+          : h('pre', { tabindex: 0, 'aria-label': t('Body'), style: { marginTop: '10px', whiteSpace: view === 'hex' ? 'pre' : undefined } }, text()),
       ]);
     };
   },

@@ -1,9 +1,10 @@
 // Modal dialogs for confirmations and forms, one at a time.
 import { defineComponent, h, nextTick, reactive, ref, shallowRef, watch } from '../lib/vue.js';
+import { refresh } from '../core/api.js';
 import { withEdit, withLineFeeds } from '../core/editing.js';
 import { has } from '../core/session.js';
 import { t } from '../core/text.js';
-import { button, problemBox } from './basics.js';
+import { button, problemBox, problemDetail, problemTitle } from './basics.js';
 
 const open = shallowRef(null);
 let asked = 0;
@@ -13,13 +14,16 @@ let asked = 0;
  *
  * @param title the heading
  * @param text the consequences of the action
- * @param fields {name, label, type, value, hint, options, isRequired, placeholder, isShown(values), needs: a capability}
+ * @param fields {name, label, type, value, hint, options, isRequired, placeholder, isShown(values), needs: a capability,
+ *   needsUnit: whether a bare number is rejected, with the placeholder as the example, unit(values): that of a number}
  * @param typed a name that the user must type to confirm
  * @param more(values) renders extra content below the fields
  * @param action the label of the submit button
  * @param isDanger whether the action is destructive
+ * @param review receives what submit does, and may return {id, show(), action}: a plan that the user must confirm
+ *   first, and again if its id has changed by then
  * @param submit receives all values, and those that the user has changed. An error that it throws is shown. It may
- *   open the next dialog
+ *   open the next dialog. The page is reloaded afterwards
  */
 export function ask(dialog) {
   open.value = { ...dialog, key: ++asked };
@@ -34,6 +38,32 @@ export function say(text) {
   said = setTimeout(() => (notice.value = null), 6000);
 }
 
+export const report = (failure) => say(problemTitle(failure) + ': ' + problemDetail(failure));
+
+const acting = new WeakSet();
+/** A button's handler for a change that needs no dialog. A double click makes it once. `run` results in the notification. */
+export const act = (run) => async ({ detail, currentTarget }) => {
+  if (detail > 1 || acting.has(currentTarget)) return;
+  acting.add(currentTarget);
+  try {
+    say(await run());
+  } finally {
+    acting.delete(currentTarget);
+    refresh();
+  }
+};
+
+const BARE_NUMBER = /\d(?!\d|\.\d|\s*[a-z])/i;
+
+/** The server would take a bare number for milliseconds or bytes, which nobody means here. */
+function requireUnit({ label, placeholder }, typed) {
+  if (typed.trim() !== '0' && BARE_NUMBER.test(typed)) {
+    throw new Error(t('{label}: {typed} (expected: a number with its unit, such as {example})', { label, typed, example: placeholder }));
+  }
+}
+
+const shownFields = ({ fields = [] }, values) => fields.filter((field) => (!field.needs || has(field.needs)) && (!field.isShown || field.isShown(values)));
+
 /** Closes the dialog and the notification, which the next user must not see. */
 export function dismiss() {
   open.value = null;
@@ -46,10 +76,13 @@ export const Dialog = defineComponent(() => {
   const element = ref(null);
   const values = reactive({});
   const state = reactive({ typed: '', problem: null, isBusy: false });
+  const review = shallowRef(null);
 
+  watch(values, () => (review.value = null));
   watch(open, async (dialog) => {
     Object.keys(values).forEach((name) => delete values[name]);
     Object.assign(state, { typed: '', problem: null, isBusy: false });
+    review.value = null;
     if (!dialog) return;
     (dialog.fields || []).forEach((field) => (values[field.name] = field.value ?? ''));
     await nextTick();
@@ -69,11 +102,25 @@ export const Dialog = defineComponent(() => {
     state.isBusy = true;
     state.problem = null;
     try {
-      const edited = (dialog.fields || []).filter(({ name, value }) => String(values[name]) !== String(value ?? ''));
-      await dialog.submit({ ...values }, Object.fromEntries(edited.map(({ name }) => [name, values[name]])));
+      const changed = (dialog.fields || []).filter(({ name, value }) => String(values[name]) !== String(value ?? ''));
+      const [all, edited] = [{ ...values }, Object.fromEntries(changed.map(({ name }) => [name, values[name]]))];
+      shownFields(dialog, all).filter(({ name, needsUnit }) => needsUnit && name in edited).forEach((field) => requireUnit(field, all[field.name]));
+      const confirmed = review.value;
+      const plan = await dialog.review?.(all, edited);
+      if (open.value !== dialog) return;
+      if (plan && plan.id !== confirmed?.id) {
+        review.value = plan;
+        return;
+      }
+      try {
+        await dialog.submit(all, edited);
+      } finally {
+        refresh(); // a request that has failed may have changed something too
+      }
       close(dialog);
     } catch (failure) {
-      state.problem = failure;
+      if (open.value === dialog) state.problem = failure;
+      else report(failure);
     } finally {
       state.isBusy = false;
     }
@@ -89,7 +136,7 @@ export const Dialog = defineComponent(() => {
       h('form', { onSubmit: submit }, [
         h('h2', { id: 'dialog-title' }, dialog.title),
         dialog.text && h('p', dialog.text),
-        (dialog.fields || []).filter((field) => (!field.needs || has(field.needs)) && (!field.isShown || field.isShown(values))).map((field) => fieldOf(field, values, state.problem)),
+        shownFields(dialog, values).map((field) => fieldOf(field, values, state.problem)),
         dialog.more && dialog.more(values),
         dialog.typed && h('label', { class: 'field' }, [
           h('span', t('Type {name} to confirm', { name: dialog.typed })),
@@ -99,12 +146,14 @@ export const Dialog = defineComponent(() => {
           }),
         ]),
         h('div', { class: 'footer' }, [
+          review.value && h('div', { class: 'review', role: 'status' }, review.value.show()),
           problemBox(state.problem),
           h('div', { class: 'actions' }, [
             button(t('Cancel'), () => close(dialog)),
             h('button', {
-              type: 'submit', class: dialog.isDanger ? 'danger' : 'primary', disabled: !mayGo || state.isBusy,
-            }, dialog.action),
+              type: 'submit', class: dialog.isDanger || review.value ? 'danger' : 'primary', disabled: !mayGo || state.isBusy,
+              onClick: (event) => event.detail > 1 && event.preventDefault(), // a double click must not confirm a plan unseen
+            }, review.value?.action ?? dialog.action),
           ]),
         ]),
       ]));
@@ -144,5 +193,7 @@ export function fieldOf(field, values, problem) {
       autocomplete: 'off', spellcheck: 'false',
     });
   }
-  return h('label', { class: ['field', { whole: field.type === 'textarea' }], key: field.name }, [h('span', field.label), control, field.hint && h('small', field.hint)]);
+  const unit = field.unit?.(values);
+  return h('label', { class: ['field', { whole: field.type === 'textarea' }], key: field.name },
+    [h('span', unit ? `${field.label} (${unit})` : field.label), control, field.hint && h('small', field.hint)]);
 }

@@ -1,4 +1,5 @@
 // The export dialog. The server writes the file, as JSON Lines or CSV.
+import { request, urlOf } from '../core/api.js';
 import { t } from '../core/text.js';
 import { ask } from './dialog.js';
 
@@ -13,9 +14,10 @@ export function exportMessages(where, query) {
     ],
     action: t('Export'),
     async submit(values) {
-      const known = Object.entries({ ...query, ...values }).filter(([, value]) => value !== undefined && value !== '');
+      // The browser shows no error for a download, so the same request is tried first.
+      await request('GET', where, { query: { ...query, ...values }, isProbe: true });
       const link = document.createElement('a');
-      link.href = 'api/v1/' + where + '?' + new URLSearchParams(known);
+      link.href = urlOf(where, { ...query, ...values });
       link.download = '';
       link.click();
     },

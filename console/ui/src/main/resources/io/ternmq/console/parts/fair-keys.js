@@ -16,7 +16,7 @@ export const FairKeys = defineComponent({
   setup(props) {
     const { name } = props.group;
     const keys = useLoaded(() => 0, (signal) => get(path`groups/${name}/fair-keys`, { limit: KEYS_MAX }, signal), { every: 5000 });
-    const editor = (label, row) => may('manage', 'group', name) && button(label, () => editKey(name, row, keys.reload), { isSmall: true, kind: 'quiet' });
+    const editor = (label, row) => may('manage', 'group', name) && button(label, () => editKey(name, row), { isSmall: true, kind: 'quiet' });
     return () => card(t('Fair keys'), editor(t('Edit another key'), {}), ...table(t('Fair keys'), [
       { title: t('Key'), class: 'name', cell: (row) => [row.key ? mono(row.key) : '–', ' ', row.paused && tag(t('paused'), 'warn')] },
       { title: t('Lag'), num: true, cell: (row) => number(row.lagMessages) },
@@ -32,7 +32,7 @@ const concurrencyField = () => ({ type: 'number', min: 0, label: t('Concurrency 
 const rateField = () => ({ type: 'number', min: 0, step: 'any', label: t('Rate limit'), hint: t('Messages of a key per second. 0 means no limit.') });
 
 /** Sends only what was edited, so that the key keeps following the group's other limits. */
-function editKey(group, row, reload) {
+function editKey(group, row) {
   const isShown = (values) => !values.reset;
   ask({
     title: row.key ? t('Edit {name}', { name: row.key }) : t('Edit key'),
@@ -49,7 +49,6 @@ function editKey(group, row, reload) {
       const numbers = Object.fromEntries(['weight', 'concurrency', 'ratePerSecond']
         .filter((field) => field in edited).map((field) => [field, Number(edited[field])]));
       await post(path`groups/${group}/fair-keys`, reset ? { key, reset } : { key, paused: edited.paused, ...numbers });
-      reload();
     },
   });
 }

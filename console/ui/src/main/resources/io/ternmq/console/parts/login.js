@@ -1,6 +1,6 @@
 // The sign-in form, for a user's password, the identity provider or the server token.
 import { defineComponent, h, reactive, ref } from '../lib/vue.js';
-import { get, post, server } from '../core/api.js';
+import { get, post, refresh, server } from '../core/api.js';
 import { session } from '../core/session.js';
 import { t } from '../core/text.js';
 import { button, problemBox } from './basics.js';
@@ -48,7 +48,7 @@ export const Login = defineComponent(() => {
     try {
       session.value = await post('login', byToken.value ? { token: token.trim(), name: name.trim() } : { user: user.trim(), password });
       server.needsToken = false;
-      server.epoch++;
+      refresh();
     } catch (failure) {
       problem.value = failure;
     }

@@ -20,15 +20,15 @@ const KINDS = [
 
 /**
  * @param quotas what useLoaded gives for /quotas
- * @param done called after a change; without it, the card has no buttons
+ * @param isEditable whether the card has buttons
  */
-export function quotaCard(quotas, done) {
+export function quotaCard(quotas, isEditable) {
   const columns = [
     { title: t('User'), class: 'name', cell: ({ user }) => (user === DEFAULT_USER ? tag(t('Default quota')) : user) },
     ...KINDS.map((kind) => ({ title: t(kind.label), class: 'keep', num: true, cell: (quota) => use(kind, quota) })),
-    ...(done ? [{
+    ...(isEditable ? [{
       title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num',
-      cell: (quota) => button(t('Set quota'), () => editQuota(quota, done), { isSmall: true }),
+      cell: (quota) => button(t('Set quota'), () => editQuota(quota), { isSmall: true }),
     }] : []),
   ];
   return card(t('Quotas'), null, ...table(t('Quotas'), columns, quotas, { key: ({ user }) => user }));
@@ -42,7 +42,7 @@ function use({ name, isSize }, quota) {
   return [`${format(used)} / ${format(limit)} `, bar(used / limit, used >= NEAR_SHARE * limit ? 'warn' : '')];
 }
 
-export function editQuota({ user, own }, done) {
+export function editQuota({ user, own }) {
   const isDefault = user === DEFAULT_USER;
   ask({
     title: isDefault ? t('Default quota') : t('Quota of {user}', { user }),
@@ -57,7 +57,6 @@ export function editQuota({ user, own }, done) {
       await put(isDefault ? 'quotas/default' : path`users/${user}/quota`,
         Object.fromEntries(KINDS.map((kind) => [kind.name, parse(values[kind.name], kind)])));
       say(t('Saved the quota'));
-      done();
     },
   });
 }

@@ -24,14 +24,17 @@ export const Search = defineComponent(() => {
       get('topics', { text, limit: 5 }), get('groups', { text, limit: 5 }).then(withoutSystemGroups),
     ]).catch(() => [{ items: [] }, { items: [] }]);
     if (mine !== round) return;
+    const highlighted = state.at > 0 && state.found[state.at];
     state.found = [
       ...topics.items.map(({ name }) => ({ name, kind: phrase('Topic'), href: to(['topics', name]) })),
       ...groups.items.map(({ name }) => ({ name, kind: phrase('Group'), href: to(['groups', name]) })),
       { name: text, kind: phrase('Message ID or key'), href: to(['find'], { text }) },
     ];
-    state.at = 0;
+    const isSame = ({ kind, name }, at) => kind === highlighted.kind && (name === highlighted.name || at === state.found.length - 1);
+    state.at = highlighted ? Math.max(0, state.found.findIndex(isSame)) : 0;
   }
   watch(() => state.text, () => {
+    state.at = 0;
     clearTimeout(timer);
     timer = setTimeout(find, WAIT_MS);
   });

@@ -1,5 +1,5 @@
 // The dialog that sends a new message or resends an existing one.
-import { post, path } from '../core/api.js';
+import { get, path, post } from '../core/api.js';
 import { propertiesFrom, propertyLines } from '../core/editing.js';
 import { base64Of, carriedProperties, editedKey, headerLines, headersFrom, propertiesOf } from '../core/message.js';
 import { placeOf } from '../core/partition.js';
@@ -24,10 +24,33 @@ export function messageFields(message, properties = message ? propertiesOf(messa
   ];
 }
 
+const newId = () => [...crypto.getRandomValues(new Uint8Array(17))].map((byte) => byte.toString(16).padStart(2, '0')).join('').toUpperCase();
+
+/** Returns a function that sends. After a lost response, it stores the same message only if the first attempt has not. */
+function sender(topic) {
+  const where = path`topics/${topic}/messages`;
+  let last = {};
+  return async (message) => {
+    const json = JSON.stringify(message);
+    if (json !== last.json) last = { json, id: newId() };
+    const stored = last.isUnknown && await get(where + '/' + last.id).catch((failure) => {
+      if (failure.status === 404) return null;
+      if (failure.status === 0) throw failure;
+      last.isUnknown = false;
+      throw new Error(t('The last attempt may have stored the message. If you send it again, it may be stored twice.'));
+    });
+    return stored || post(where, { ...message, id: last.id }, { 'request-id': message.deliverAt && last.id }).catch((failure) => {
+      last.isUnknown ||= failure.status === 0 || failure.status >= 500;
+      throw failure;
+    });
+  };
+}
+
 /** @param message the message to resend; none for a new one */
 export function sendTo(topic, message) {
   const isHex = Boolean(message) && editedKey(message) !== message.key;
   const headers = message?.binary?.headers ?? [];
+  const send = sender(topic);
   // The headers include the properties.
   const [body, key, ...others] = messageFields(message && { ...message, key: editedKey(message) }, message?.binary && []);
   ask({
@@ -48,7 +71,7 @@ export function sendTo(topic, message) {
     async submit(values, edited) {
       const keepsKey = message && !('key' in edited) && !('isHex' in edited);
       const text = values.isNull ? '' : values.body;
-      const receipt = await post(path`topics/${topic}/messages`, {
+      const receipt = await send({
         body: text,
         encoding: message && message.encoding === 'base64' ? 'base64' : 'text',
         ...(keepsKey ? { key: message.key, keys: message.keys } : !values.isHex && keysFrom(values.key, message)),

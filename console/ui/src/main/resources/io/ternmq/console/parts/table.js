@@ -20,7 +20,7 @@ export function table(name, columns, list, { key, chosen, none, sort, foot } = {
     items.length === 0 && list.data.paused ? null : items.length === 0 && !list.data.next ? none || empty(t('No data')) : h('div', { class: 'scroll', tabindex: 0, role: 'region', 'aria-label': name }, h('table', [
       h('caption', { class: 'unseen' }, name),
       h('thead', h('tr', columns.map((column) => head(column, sort)))),
-      h('tbody', items.map((row) => h('tr', { key: key(row), class: { chosen: chosen && chosen(row) } },
+      h('tbody', items.map((row, at) => h('tr', { key: key(row, at), class: { chosen: chosen && chosen(row) } },
         columns.map((column) => h('td', { class: classes(column), 'data-title': titleOf(column) }, [column.cell(row)]))))),
     ])),
     list.data.truncated && !foot && h('p', { class: 'pad muted' }, t('The list is cut off. There may be more.')),

@@ -99,6 +99,8 @@ export default {
   'backup read': '读取备份数据',
   'backup read key': '读取备份所需的密钥',
   'backup complete': '完成备份',
+  'backup failed': '备份失败',
+  'job end': '任务结束',
   'job stop': '停止任务',
   'key-value delete': '删除键值',
   'key-value set': '设置键值',

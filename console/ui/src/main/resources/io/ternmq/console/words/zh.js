@@ -10,6 +10,12 @@ export default {
   'Unreachable shards: {names}. Their messages and metrics are missing from this page.': '无法连接的分片：{names}。本页缺少它们的消息和指标。',
   'Skip to content': '跳到正文',
 
+  // core/api.js
+  'The server has not responded.': '服务器没有响应。',
+  // pages/backups.js
+  'Stopping…': '正在停止…',
+  'None of this server’s present data. Those below are damaged, or of another backup history.': '当前数据尚无备份。下列备份已损坏，或属于其他备份历史。',
+  'The server’s destination is empty': '服务器的备份位置为空',
   // core/text.js
   '{n} message{n:s}': '{n} 条消息',
   '{n} d': '{n} 天',
@@ -26,6 +32,7 @@ export default {
   '{field}: {value}. Expected: {expected}.': '{field}：{value}。应为：{expected}。',
   'Retry': '重试',
   'Loading…': '正在加载…',
+  'The browser has refused to copy.': '浏览器拒绝了复制操作。',
 
   // parts/body.js
   'Text': '文本',
@@ -34,10 +41,11 @@ export default {
   'Copy': '复制',
   'Copied': '已复制',
   'Download': '下载',
-  'The body is truncated. Download it to see the rest.': '消息体已截断，下载可查看全部内容。',
   'The value is null.': '消息值为 null。',
   'The body is empty.': '消息体为空。',
   'Body': '消息体',
+  'The body cannot be copied in this format. Download it instead.': '无法以此格式复制消息体，请改为下载。',
+  'The body is truncated. Copy or download it to see the rest.': '消息体已截断，复制或下载可查看全部内容。',
 
   // parts/chart.js
   '{name}: now {value}': '{name}：当前 {value}',
@@ -45,6 +53,7 @@ export default {
   // parts/dialog.js
   'Type {name} to confirm': '输入 {name} 以确认',
   'Cancel': '取消',
+  '{label}: {typed} (expected: a number with its unit, such as {example})': '{label}：{typed}（应为带单位的数字，例如 {example}）',
 
   // parts/export.js
   'Export messages': '导出消息',
@@ -85,6 +94,8 @@ export default {
   '{done} of {total} resolved': '已处理 {done} / {total}',
   '{n} rejected': '{n} 条被拒绝',
   'Stop': '停止',
+  'partly rejected': '部分被拒绝',
+  '{n} earlier job{n:s}': '{n} 个较早的任务',
 
   // parts/login.js
   'Token': '令牌',
@@ -122,6 +133,7 @@ export default {
   'Leave empty to deliver now': '留空表示立即投递',
   'Scheduled for delivery': '已存储，将按时投递',
   'Stored in partition {partition} at offset {offset}': '已存储到分区 {partition}，位点 {offset}',
+  'The last attempt may have stored the message. If you send it again, it may be stored twice.': '上一次发送可能已存储该消息，再次发送可能导致重复。',
 
   // parts/table.js
   'No data': '暂无数据',
@@ -227,6 +239,11 @@ export default {
   'Duration': '时长',
   'Planned maintenance': '计划维护',
   'Silence created': '已创建静默',
+  'The silence has ended': '静默已结束',
+  'Leave empty to keep it. If you change the address, enter it again.': '留空则保持不变。修改地址后需重新输入。',
+  'Remove the secret': '删除密钥',
+  'The address has changed. Enter the secret again, or remove it.': '地址已修改。请重新输入密钥，或将其删除。',
+  'The end of the URL is hidden. Enter the whole URL.': 'URL 的末尾已被隐藏，请输入完整的 URL。',
 
   // pages/all.js
   'Overview': '概览',
@@ -356,6 +373,8 @@ export default {
   'This deletes {n} message{n:s}, of which {left} {left:was|were} never resolved. It cannot be undone, so consider exporting first.': '将删除 {n} 条消息，其中 {left} 条从未处理。此操作无法恢复，建议先导出。',
   'Delete {n} message{n:s}': '删除 {n} 条消息',
   'Deleted {n} message{n:s}': '已删除 {n} 条消息',
+  'The dead letters were resolved in the meantime.': '这些死信在此期间已被处理。',
+  '{n} {n:is|are} resolved already, and will be sent again.': '其中 {n} 条已处理，将被再次发送。',
 
   // pages/find.js
   'Search results for “{text}”': '“{text}”的搜索结果',
@@ -363,7 +382,7 @@ export default {
   'Stored at': '存储时间',
   'Message ID': '消息 ID',
   'No message has this ID or key': '没有消息使用这个 ID 或 Key',
-  'The message was never stored here, or was deleted by retention.': '消息从未存储在这里，或已超过保留期被删除。',
+  'It may wait in a pending transaction, or have been deleted by retention or a purge.': '它可能还在未决事务中，或已因保留策略、清空操作被删除。',
 
   // pages/group.js
   '{n} dead letter{n:s}': '{n} 条死信',
@@ -442,6 +461,8 @@ export default {
   'This deletes the group’s committed offsets (current lag: {n} message{n:s}). Its dead letters are kept.': '将删除该消费组的消费位点（当前堆积 {n} 条消息）。死信会保留。',
   'Delete group': '删除消费组',
   'Deleted {name}': '已删除 {name}',
+  'Lag on all topics': '所有主题的堆积',
+  'Deleted {name}, which had a lag of {n} message{n:s}': '已删除 {name}，删除时堆积 {n} 条消息',
 
   // pages/groups.js
   'Create group': '创建消费组',
@@ -510,10 +531,15 @@ export default {
   '{n} byte{n:s}': '{n} 字节',
   'Partition : offset': '分区 : 位点',
   'Message not found': '消息已不存在',
-  'The message was deleted by retention.': '消息已超过保留期并被删除。',
   'Sent at': '发送时间',
   'Original message': '原消息',
   '{n} system propert{n:y|ies}': '{n} 个系统属性',
+  'The topic has too many partitions to list together, so this is partition 0. Enter another one above.': '该主题的分区过多，无法一起列出，当前显示分区 0。可在上方输入其他分区。',
+  'Live is behind.': '实时显示已落后。',
+  'Newer messages are waiting.': '还有更新的消息未显示。',
+  'Jump to the newest': '跳到最新消息',
+  'Live keeps the newest {n} messages.': '实时显示只保留最新的 {n} 条消息。',
+  'The message was deleted by retention or a purge.': '该消息已因保留策略或清空操作被删除。',
 
   // pages/mqtt.js
   'MQTT': 'MQTT',
@@ -534,10 +560,11 @@ export default {
   '{client} stops receiving these messages, and is not notified.': '{client} 将不再收到这些消息，且不会得到通知。',
   'Matches the topic': '匹配的主题',
   'No subscriptions': '没有订阅',
-  'Delete the retained messages of {filter}?': '删除 {filter} 的保留消息？',
   'New subscribers will no longer receive them.': '新的订阅者将不再收到这些消息。',
   'Delete all matching': '删除所有匹配项',
   'No retained messages': '没有保留消息',
+  'Delete {n} retained message{n:s} of {filter}?': '删除 {filter} 的 {n} 条保留消息？',
+  'The filter now matches {n} messages, so nothing was deleted.': '该过滤器现在匹配 {n} 条消息，因此未删除任何消息。',
 
   // pages/overview.js
   'Time range': '时间范围',
@@ -696,9 +723,13 @@ export default {
   'Each node returns to the value in its configuration.': '每个节点恢复为其配置中的值。',
   'Reset setting': '重置设置项',
   'Import definitions': '导入定义',
-  'Creates or updates the topics, groups and schedules in the document. Messages and all other definitions stay unchanged.': '创建或更新文档中的主题、消费组和计划任务。消息和其他定义保持不变。',
   'Exported definitions (JSON)': '导出的定义（JSON）',
-  'Imported': '已导入',
+  'Deletes: {text}': '将删除：{text}',
+  'Creates or updates each entry of the document, including alert rules, channels and users. You see the changes first.': '创建或更新文档中的每一项，包括告警规则、通知渠道和用户。导入前会先显示变更。',
+  'Show the changes': '查看变更',
+  'The server already matches the document.': '服务器已与文档一致。',
+  'Import {n} change{n:s}': '导入 {n} 项变更',
+  'Imported {n} change{n:s}': '已导入 {n} 项变更',
 
   // pages/timed.js
   '{n} message{n:s} scheduled': '{n} 条消息等待投递',
@@ -714,8 +745,12 @@ export default {
   'Reschedule message': '修改投递时间',
   'Rescheduled': '时间已修改',
   'Delivered': '已投递',
-  'Cancel this message?': '取消这条消息？',
-  'The message will be deleted and never delivered to {topic}.': '该消息将被删除，不会投递到 {topic}。',
+  'Cancel {n} message{n:s}?': '取消 {n} 条消息？',
+  'Skip {n} listed retr{n:y|ies}': '跳过列出的 {n} 条重试',
+  '{n} delayed retr{n:y|ies}': '{n} 条延迟重试',
+  '{n:The message|The messages} will be deleted and never delivered to {topic}.': '消息将被删除，不会投递到 {topic}。',
+  'Show the next ones': '显示最先到期的消息',
+  'A delay level cannot be changed': '延迟级别消息无法修改',
 
   // pages/topic.js
   '{n} /s': '{n} 条/秒',
@@ -760,6 +795,15 @@ export default {
   'Compaction: keep only the latest message per key': '压缩：每个 Key 只保留最新一条消息',
   'Older messages with the same key are deleted.': '同一 Key 的旧消息会被删除。',
   'This deletes {n} message{n:s} and all committed offsets of the topic. It cannot be undone.': '将删除 {n} 条消息和该主题的全部消费位点，无法恢复。',
+  'This deletes up to about {n} of {total} messages now, and later ones when they pass the limit.': '将立即删除 {total} 条消息中的最多约 {n} 条，其余消息超出限制后也会被删除。',
+  'This deletes {n} of {total} messages now, and later ones when they pass the limit.': '将立即删除 {total} 条消息中的 {n} 条，其余消息超出限制后也会被删除。',
+  'Save and delete': '保存并删除',
+  'Messages that arrive from now on stay.': '此后到达的消息不受影响。',
+  'Of its {n} message{n:s}, the topic will keep only the latest of each key.': '该主题的 {n} 条消息中，每个键只保留最新的一条。',
+  '{n} of them': '其中 {n} 条',
+  'Deleted {name} with {n} stored message{n:s}': '已删除 {name} 及其 {n} 条已存储的消息',
+  'Schedules, deleted too': '一并删除的计划任务',
+  'Groups that lose their offsets': '将丢失位点的消费组',
 
   // pages/topics.js
   'Any': '不限',
@@ -864,4 +908,6 @@ export default {
   'Delete the token of {user}?': '删除 {user} 的令牌？',
   'Requests with this token will be rejected immediately.': '使用它的请求将立即被拒绝。',
   'Delete token': '删除令牌',
+  'Repeat the password': '再次输入密码',
+  'The two passwords differ.': '两次输入的密码不一致。',
 };

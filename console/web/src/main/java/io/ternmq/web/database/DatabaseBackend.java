@@ -3,6 +3,7 @@ package io.ternmq.web.database;
 import io.ternmq.TernMQException;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.AuditAdmin;
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.Merges;
 import io.ternmq.admin.ServerAdmin;
@@ -24,6 +25,7 @@ import io.ternmq.node.admin.AdminEntry;
 import io.ternmq.node.admin.AdminGuard;
 import io.ternmq.node.admin.AdminLane;
 import io.ternmq.node.admin.AdminThreads;
+import io.ternmq.node.admin.AuditRequest;
 import io.ternmq.node.admin.RecordDecoder;
 import io.ternmq.node.admin.history.History;
 import io.ternmq.protocol.access.AccessMode;
@@ -137,6 +139,9 @@ public final class DatabaseBackend implements AdminEntry, AutoCloseable {
                 () -> Merges.concat(
                         processMetrics.get(), LimitRules.metrics(Merges.concat(limits, List.of(engine.limits())))),
                 history);
+        engine.serverAdmin()
+                .auditJobsTo((action, subject, details) ->
+                        services.audit().append(new AuditRequest(action, subject, AuditAdmin.SERVER, details)));
         this.members = new HttpMembers(engine, memory, clock);
         this.messaging = new DatabaseMessaging(engine, leaseTexts, members, settings, accounts.authentication());
         this.problems = engine.problems();

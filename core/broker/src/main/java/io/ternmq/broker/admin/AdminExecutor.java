@@ -1,6 +1,7 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.AuditAdmin;
 import io.ternmq.admin.common.Jobs;
 import io.ternmq.admin.problem.Limit;
 import io.ternmq.admin.problem.LimitKind;
@@ -74,7 +75,14 @@ public final class AdminExecutor implements AutoCloseable {
                 LOG::error,
                 () -> broker.memory().limits().hit(LimitKind.ADMIN_JOBS, ""));
         this.shared = new AdminService.Shared(
-                shard, new ConsumerRules(broker, creation), jobs, new Backlog(shard), new ReentrantLock());
+                shard,
+                new ConsumerRules(broker, creation),
+                jobs,
+                new Backlog(shard),
+                new ReentrantLock(),
+                new DelayLevelCounts(shard));
+        jobs.auditTo((action, subject, details) -> new Audit(shard)
+                .append(action, subject, AuditText.line(shard.timeMs(), AuditAdmin.SERVER, action, subject, details)));
     }
 
     /**

@@ -26,7 +26,13 @@ public final class AdminService {
      *
      * @param redriveLock held while dead letters are redriven
      */
-    record Shared(ShardAccess shard, ConsumerRules rules, Jobs jobs, Backlog backlog, Lock redriveLock) {}
+    record Shared(
+            ShardAccess shard,
+            ConsumerRules rules,
+            Jobs jobs,
+            Backlog backlog,
+            Lock redriveLock,
+            DelayLevelCounts delayLevels) {}
 
     /** @param principal the caller's principal at the time of the request; every operation is authorized against it */
     AdminService(Principal principal, Owner owner, Shared shared) {
@@ -145,7 +151,7 @@ public final class AdminService {
     }
 
     public TimedMessages timers() {
-        return new TimedMessages(readAccess());
+        return new TimedMessages(readAccess(), shared.delayLevels);
     }
 
     public PendingTransactionAdmin transactions() {

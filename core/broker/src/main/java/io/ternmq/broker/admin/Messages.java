@@ -96,12 +96,12 @@ public final class Messages implements MessageAdmin {
         Topic topic = browsable(query.topic());
         if (!cursor.isEmpty()) {
             MergedScan<MessageView> scan = scan(List.of(topic), query, record -> true, cursor, limit);
-            return new Tail(scan.take(limit), scan.cursor());
+            return new Tail(scan.take(limit), scan.cursor(), !scan.isFinished());
         }
         Map<Integer, Long> ends = IntStream.of(queueIds(topic, query.partition()))
                 .mapToObj(topic::queueNo)
                 .collect(Collectors.toMap(queueNo -> queueNo, shard.queues()::maxOffset));
-        return new Tail(List.of(), new ScanCursor(ends).text());
+        return new Tail(List.of(), new ScanCursor(ends).text(), false);
     }
 
     /** Returns the topic; throws if it does not exist or the caller may not read its messages. */

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -38,15 +39,19 @@ public final class TimedMessages implements TimerAdmin {
 
     private final ShardAccess shard;
     private final Messages messages;
+    private final DelayLevelCounts delayLevels;
 
-    TimedMessages(ShardAccess shard) {
+    TimedMessages(ShardAccess shard, DelayLevelCounts delayLevels) {
+        this.delayLevels = delayLevels;
         this.shard = shard;
         this.messages = new Messages(shard);
     }
 
     @Override
     public Map<String, Long> counts() {
-        return shard.execute(StateCommands::countTimers);
+        Map<String, Long> counts = new TreeMap<>(shard.<Map<String, Long>>execute(StateCommands::countTimers));
+        delayLevels.addTo(counts);
+        return counts;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ternmq.node.admin;
 
+import io.ternmq.admin.AuditAdmin;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.message.HostAddress;
 
@@ -12,7 +13,7 @@ import io.ternmq.protocol.message.HostAddress;
  */
 public record AdminCaller(Principal principal, HostAddress address, String name, String payer) {
     public static final AdminCaller OWNER =
-            new AdminCaller(Principal.OWNER, HostAddress.of(new byte[] {127, 0, 0, 1}, 0), "owner");
+            new AdminCaller(Principal.OWNER, HostAddress.of(new byte[] {127, 0, 0, 1}, 0), AuditAdmin.SERVER);
 
     public AdminCaller(Principal principal, HostAddress address, String name) {
         this(principal, address, name, principal.identity());

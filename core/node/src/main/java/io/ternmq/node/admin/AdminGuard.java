@@ -79,7 +79,10 @@ public final class AdminGuard {
                 .map(failure -> new AuditRequest(
                         "login failed",
                         failure.name(),
-                        AuditRequest.ip(failure.address()),
+                        // A password change checks the current password without an address.
+                        failure.address().toSocketAddress().getAddress().isAnyLocalAddress()
+                                ? failure.name()
+                                : AuditRequest.ip(failure.address()),
                         Map.of("count", Integer.toString(failure.count()))))
                 .toList();
     }

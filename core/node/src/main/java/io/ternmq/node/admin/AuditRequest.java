@@ -11,6 +11,7 @@ import io.ternmq.node.ServiceRequest;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.request.Callback;
+import io.ternmq.shard.timer.RecallHandle;
 import java.lang.reflect.RecordComponent;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,6 +42,8 @@ public record AuditRequest(String action, String subject, String who, Map<String
             Object argument = arguments.get(i);
             if (names[i].equals("*") && argument instanceof Record components) {
                 addComponents(values, components);
+            } else if (names[i].equals("handle") && argument instanceof String handle) {
+                addTimer(values, handle);
             } else if (!names[i].isEmpty()) {
                 add(values, names[i], argument);
             }
@@ -53,6 +56,15 @@ public record AuditRequest(String action, String subject, String who, Map<String
         details.put("outcome", shorten(NameEscaping.unescape(outcome), TEXT_CHARS_MAX));
         values.forEach((name, value) -> details.putIfAbsent(name, shorten(value, VALUE_CHARS_MAX)));
         return new AuditRequest(action, shorten(subject, TEXT_CHARS_MAX), caller.name(), details);
+    }
+
+    /** Builds the entry for something that no call has caused directly. */
+    public static AuditRequest ofServer(String action, String subject, String outcome) {
+        return new AuditRequest(
+                action,
+                shorten(subject, TEXT_CHARS_MAX),
+                AdminCaller.OWNER.name(),
+                Map.of("outcome", shorten(outcome, TEXT_CHARS_MAX)));
     }
 
     /** Adds the operation's result. Its values may be long, because a cut list of offsets could not undo a reset. */
@@ -76,6 +88,15 @@ public record AuditRequest(String action, String subject, String who, Map<String
         return address.toSocketAddress().getAddress().getHostAddress();
     }
 
+    /** A server's handle is in Base64, where nobody would find the topic or the message's id. */
+    private static void addTimer(Map<String, String> values, String handle) {
+        RecallHandle decoded = RecallHandle.decode(handle);
+        values.put(
+                SUBJECT,
+                decoded == null ? handle : NameEscaping.unescape(decoded.key().topic()));
+        add(values, "id", decoded == null ? null : decoded.key().uniqueKey());
+    }
+
     private static void addComponents(Map<String, String> values, Record components) {
         for (RecordComponent component : components.getClass().getRecordComponents()) {
             try {
@@ -87,12 +108,14 @@ public record AuditRequest(String action, String subject, String who, Map<String
     }
 
     /**
-     * Message bodies are never written to the audit log. A Java record that holds a secret must omit the secret from
-     * {@code toString}.
+     * Of a message body, only the size is written to the audit log. A Java record that holds a secret must omit the
+     * secret from {@code toString}.
      */
     private static void add(Map<String, String> values, String name, @Nullable Object value) {
         if (value instanceof Enum<?> constant) {
             values.putIfAbsent(name, constant.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        } else if (value instanceof byte[] body && name.equals("body")) {
+            values.putIfAbsent(name, body.length + " bytes");
         } else if (value != null && !(value instanceof byte[])) {
             values.putIfAbsent(name, value.toString());
         }
@@ -108,7 +131,7 @@ public record AuditRequest(String action, String subject, String who, Map<String
         return AuditText.line(nowMs, who, action, subject, details);
     }
 
-    boolean appendTo(LocalShard shard) {
+    public boolean appendTo(LocalShard shard) {
         return shard.adminExecutor().callAs(Principal.OWNER, service -> {
             service.appendAudit(action, subject, who, details);
             return true;

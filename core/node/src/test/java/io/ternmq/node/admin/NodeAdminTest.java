@@ -59,6 +59,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Phaser;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -158,12 +159,12 @@ class NodeAdminTest {
                                 ".*who\":\"(.*?)\",\"action\":\"(.*?)\",\"subject\":\"(.*?)\".*outcome\":\"(\\w+).*",
                                 "$1 $2 $3 $4"))
                 .containsExactly(
-                        "owner topic delete orders done",
+                        "(server) topic delete orders done",
                         "eve server writes  refused",
                         "eve topic delete orders refused",
-                        "owner user put eve done",
-                        "owner user put root done",
-                        "owner topic create orders done");
+                        "(server) user put eve done",
+                        "(server) user put root done",
+                        "(server) topic create orders done");
         assertThat(owner().audit().list("a good password", ALL).items()).isEmpty();
     }
 
@@ -253,6 +254,56 @@ class NodeAdminTest {
         assertThat(owner().audit().list("topic delete", ALL).items())
                 .singleElement()
                 .satisfies(entry -> assertThat(entry.json()).hasSizeLessThan(2_000));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "3, true"})
+    void anAuditSearchIgnoresLetterCaseAndFindsEachEditOnce(int shards, boolean isRemote) throws IOException {
+        start(shards, isRemote);
+        int edits = fill(5).size();
+
+        for (int limit : new int[] {1, 2, 100}) {
+            assertThat(pages(page -> owner().audit().list("Message RESEND", page), limit))
+                    .hasSize(edits)
+                    .allMatch(entry -> entry.json().contains("\"body\":\"10 bytes\""));
+        }
+    }
+
+    @Test
+    void aTailOfSeveralShardsKeepsItsLimitAndLosesNothing() throws IOException {
+        start(3, true);
+        List<String> sent = fill(4);
+        var query = new MessageQuery("orders", null, false, null, null, null, MessageQuery.Filter.ALL, 100);
+        var tail = new MessageAdmin.Tail(List.of(), "0-0~0-0~0-0", true);
+
+        List<String> read = new ArrayList<>();
+        while (tail.isBehind()) {
+            tail = owner().messages().tail(query, tail.cursor(), 2);
+            assertThat(tail.items()).hasSize(2);
+            tail.items().forEach(message -> read.add(new String(message.body(), StandardCharsets.UTF_8)));
+        }
+
+        assertThat(read).containsExactlyInAnyOrderElementsOf(sent);
+    }
+
+    @Test
+    void messagesWithADelayLevelAreCountedUntilTheyAreDeliveredOrTheirTopicIsDeleted() throws IOException {
+        start(1, false);
+        fill(1);
+        String seed = owner().messages()
+                .byKey(AuditAdmin.TOPIC, "seed", 1, 0)
+                .getFirst()
+                .id();
+        Consumer<String> send = level -> owner().messages()
+                .resend(AuditAdmin.TOPIC, seed, new MessageAdmin.Edit("orders", null, Map.of("DELAY", level)));
+
+        List.of("18", "17", "1").forEach(send);
+        await().untilAsserted(() -> assertThat(owner().timers().counts()).isEqualTo(Map.of("orders", 2L)));
+        send.accept("18");
+        assertThat(owner().monitor().stats().timedMessages()).isEqualTo(3);
+
+        owner().topics().delete("orders");
+        assertThat(owner().timers().counts()).isEmpty();
     }
 
     @Test

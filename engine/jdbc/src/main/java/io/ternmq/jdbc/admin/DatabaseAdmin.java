@@ -46,13 +46,14 @@ public final class DatabaseAdmin extends SingleShardAdmin {
     private static final long JOB_THREAD_IDLE_S = 5;
 
     private final Map<Class<?>, Object> areas = new HashMap<>();
+    private final Jobs jobs;
 
     /** @param timeout how long to wait for each statement */
     public DatabaseAdmin(AdminParts parts, Duration timeout) {
         super(JdbcTopics.BROKER);
 
         AdminContext context = AdminContext.of(parts, timeout);
-        Jobs jobs = jobs(parts.clock(), parts.session().limits());
+        this.jobs = jobs(parts.clock(), parts.session().limits());
         Resender resender = new Resender(context);
         areas.put(TopicAdmin.class, new DatabaseTopicAdmin(context));
         areas.put(GroupAdmin.class, new DatabaseGroupAdmin(context));
@@ -88,6 +89,10 @@ public final class DatabaseAdmin extends SingleShardAdmin {
                 () -> null,
                 LOG::error,
                 () -> limits.hit(LimitKind.ADMIN_JOBS, ""));
+    }
+
+    public void auditJobsTo(Jobs.AuditLog log) {
+        jobs.auditTo(log);
     }
 
     /** Gives the audit log its own retention, which no caller of the admin interface may do. */

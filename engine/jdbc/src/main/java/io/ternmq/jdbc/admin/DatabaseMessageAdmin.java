@@ -31,10 +31,11 @@ record DatabaseMessageAdmin(AdminContext context, Resender resender) implements 
         PageSize.checkCount(limit);
         if (cursor.isEmpty()) {
             var ends = new ScanCursor(ranges(query).stream().collect(Collectors.toMap(LogRange::id, LogRange::end)));
-            return new Tail(List.of(), ends.text());
+            return new Tail(List.of(), ends.text(), false);
         }
         MergedScan<LogEntry> scan = LogScan.of(context.rows(), ranges(query), query, cursor, limit);
-        return new Tail(context.rows().views(scan.take(limit), query.bodyBytesMax()), scan.cursor());
+        return new Tail(
+                context.rows().views(scan.take(limit), query.bodyBytesMax()), scan.cursor(), !scan.isFinished());
     }
 
     private List<LogRange> ranges(MessageQuery query) {

@@ -117,7 +117,7 @@ public final class AlertResource {
                         .responds(RuleJson.class, call -> {
                             AlertRule rule = call.body(RuleJson.class).rule(call.path("rule"));
                             call.respond(admin -> {
-                                call.checkCreateOnly(() -> admin.alerts().rule(rule.name()));
+                                call.checkPrecondition(() -> admin.alerts().rule(rule.name()));
                                 return RuleJson.of(admin.alerts().putRule(rule));
                             });
                         }),
@@ -142,7 +142,7 @@ public final class AlertResource {
                         .responds(ChannelStatus.class, call -> {
                             ChannelChange change = call.body(ChannelChange.class);
                             call.respond(admin -> {
-                                call.checkCreateOnly(() -> admin.alerts().channel(call.path("channel")));
+                                call.checkPrecondition(() -> admin.alerts().channel(call.path("channel")));
                                 return admin.alerts().putChannel(call.path("channel"), change);
                             });
                         }),

@@ -227,7 +227,7 @@ public final class GroupResource {
     private static void put(HttpCall call) {
         GroupAdmin.Change change = call.body(GroupBody.class, GroupBody.NOTHING).change();
         call.respond(admin -> {
-            call.checkCreateOnly(() -> admin.groups().get(call.path("group")));
+            call.checkPrecondition(() -> admin.groups().get(call.path("group")));
             return admin.groups().put(call.path("group"), change);
         });
     }

@@ -19,6 +19,7 @@ import io.ternmq.protocol.filter.JsonField;
 import io.ternmq.protocol.message.KeyLookup;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +107,17 @@ public final class MessageResource {
                         .with(MessageExport.FORMAT, MessageExport.COUNT_MAX, BINARY_KEY, FIELD, KEY_FIELD)
                         .requires(RequiredRole.LOGIN)
                         .responds(MessageExport.SHAPE, MessageResource::export),
+                Operation.get(
+                                HttpCall.BASE + "/topics/{topic}/tail",
+                                "Lists the matching messages that were stored since the cursor was issued, oldest first."
+                                        + " Without a cursor, it begins at the topic's end. The response always has next,"
+                                        + " and paused if more messages are waiting.")
+                        .with(PARTITION, PARTITION_NUMBER, FROM, TO, KEY, TAG, SQL, TEXT, BINARY_KEY, FIELD, KEY_FIELD)
+                        .with(BODY_MAX, ENCODING, HttpCall.CURSOR, HttpCall.LIMIT)
+                        .requires(RequiredRole.LOGIN)
+                        .responds(
+                                ResponseSchema.search(MessageJson.class),
+                                MessageDecoding.responding(MessageResource::tail)),
                 Operation.post(
                                 MESSAGES + "/{id}/resend",
                                 "Resends a message to all groups of its topic, with optional changes. Returns the "
@@ -133,6 +145,21 @@ public final class MessageResource {
         return found.map(message -> decoding.json(message, encoding, bodyMax));
     }
 
+    private static SearchPage<MessageJson> tail(HttpCall call, AdminAreas admin, MessageDecoding decoding) {
+        int bodyMax = call.get(BODY_MAX, BODY_BYTES_MAX);
+        var isBehind = new AtomicBoolean();
+        Scan scan = (messages, query, page) -> {
+            MessageAdmin.Tail read = messages.tail(query, page.after(), page.limit());
+            isBehind.set(read.isBehind());
+            return new Page<>(read.items(), read.cursor());
+        };
+        SearchPage<MessageView> found =
+                pages(call, scan, Order.OLDEST, decoding.bytesToRead(bodyMax)).read(admin, decoding, call.page());
+        BodyText.Encoding encoding = call.get(ENCODING);
+        return new SearchPage<>(found.items(), found.next(), isBehind.get() ? true : null, found.undecoded(), null)
+                .map(message -> decoding.json(message, encoding, bodyMax));
+    }
+
     private static @Nullable String key(HttpCall call) {
         byte[] binary = call.get(BINARY_KEY);
         if (binary == null) {
@@ -155,13 +182,23 @@ public final class MessageResource {
                 sent -> call.json(201, sent));
     }
 
+    private interface Scan {
+        Page<MessageView> read(MessageAdmin messages, MessageQuery query, Page.Request page);
+    }
+
     private static MessageExport.Pages pages(HttpCall call, int bodyMax) {
+        Order order = call.get(ORDER, call.has(OFFSET) || call.has(FROM) ? Order.OLDEST : Order.NEWEST);
+        return pages(call, MessageAdmin::browse, order, bodyMax);
+    }
+
+    private static MessageExport.Pages pages(HttpCall call, Scan scan, Order order, int bodyMax) {
         var choice = new PartitionChoice(call.get(PARTITION), call.get(PARTITION_NUMBER));
         JsonField inBody = call.has(FIELD) ? JsonField.parse(call.require(FIELD)) : null;
         JsonField inKey = call.has(KEY_FIELD) ? JsonField.parseForKey(call.require(KEY_FIELD)) : null;
-        MessageQuery plain = query(call, choice.given(), call.get(TEXT), inBody == null ? bodyMax : BODY_BYTES_MAX);
+        MessageQuery plain =
+                query(call, order, choice.given(), call.get(TEXT), inBody == null ? bodyMax : BODY_BYTES_MAX);
         String value = inBody == null || call.has(TEXT) ? null : inBody.plainText();
-        MessageQuery narrowed = value == null ? null : query(call, choice.given(), value, BODY_BYTES_MAX);
+        MessageQuery narrowed = value == null ? null : query(call, order, choice.given(), value, BODY_BYTES_MAX);
         return (admin, decoding, page) -> {
             // The engine can look for the value's text in JSON, but Avro and Protobuf store numbers in binary.
             boolean isNarrowed = narrowed != null && !decoding.hasRegistry();
@@ -169,24 +206,22 @@ public final class MessageResource {
             Function<Page.Request, Page<MessageView>> source = part -> choice.apply(
                     admin,
                     query.topic(),
-                    (shard, queueId) -> shard.messages().browse(query.inPartition(queueId), part));
+                    (shard, queueId) -> scan.read(shard.messages(), query.inPartition(queueId), part));
             return inBody == null && inKey == null
                     ? SearchPage.of(source.apply(page), page, !query.filter().equals(MessageQuery.Filter.ALL), 0)
                     : new FieldSearch(inBody, inKey, decoding).find(source, isNarrowed, page);
         };
     }
 
-    private static MessageQuery query(HttpCall call, @Nullable Integer partition, @Nullable String text, int bodyMax) {
-        Long offset = call.get(OFFSET);
-        Instant from = call.get(FROM);
-        Order order = call.get(ORDER, offset == null && from == null ? Order.NEWEST : Order.OLDEST);
+    private static MessageQuery query(
+            HttpCall call, Order order, @Nullable Integer partition, @Nullable String text, int bodyMax) {
         return new MessageQuery(
                 call.path("topic"),
                 partition,
                 order == Order.NEWEST,
-                from,
+                call.get(FROM),
                 call.get(TO),
-                offset,
+                call.get(OFFSET),
                 new MessageQuery.Filter(call.get(TAG), call.get(SQL), text, key(call)),
                 bodyMax);
     }

@@ -22,6 +22,7 @@ public final class PendingMessageResource {
     private static final String TIMED = HttpCall.BASE + "/timed-messages";
     private static final String TRANSACTIONS = HttpCall.BASE + "/transactions";
     private static final Parameter<String> TOPIC = Parameter.text("topic", "Only messages for this topic.");
+    private static final Parameter<String> TEXT = Parameter.text("text", "Only messages with this id or key.");
     private static final Parameter<Long> TRANSACTION = Parameter.count("transaction", "The transaction's id.");
 
     private PendingMessageResource() {}
@@ -79,7 +80,7 @@ public final class PendingMessageResource {
                 Operation.get(
                                 TIMED + "/all",
                                 "Pages through all scheduled messages, in no particular order. A page before the last may be short or empty, and a message may be repeated.")
-                        .with(TOPIC, HttpCall.CURSOR, HttpCall.LIMIT)
+                        .with(TOPIC, TEXT, HttpCall.CURSOR, HttpCall.LIMIT)
                         .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.page(TimedJson.class),
@@ -126,8 +127,9 @@ public final class PendingMessageResource {
     }
 
     private static Page<TimedJson> allTimed(HttpCall call, AdminAreas admin, MessageDecoding decoding) {
-        return DelayedScan.page(admin.timers(), call.get(TOPIC, ""), call.page())
-                .map(timed -> TimedJson.of(timed, decoding));
+        String text = call.get(TEXT);
+        Page<TimerAdmin.TimedMessage> page = DelayedScan.page(admin.timers(), call.get(TOPIC, ""), call.page());
+        return (text == null ? page : DelayedScan.matching(page, text)).map(timed -> TimedJson.of(timed, decoding));
     }
 
     private static void move(HttpCall call) {

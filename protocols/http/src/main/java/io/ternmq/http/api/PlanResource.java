@@ -6,11 +6,15 @@ import io.ternmq.admin.common.GroupDeletionPlan;
 import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.admin.common.PurgePlan;
 import io.ternmq.admin.common.TopicDeletionPlan;
+import io.ternmq.admin.text.SizeText;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
+import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequiredRole;
+import io.ternmq.http.call.TimeText;
 import io.ternmq.protocol.attribute.RetentionPlan;
+import io.ternmq.protocol.attribute.ServerRetentionPlan;
 import io.ternmq.protocol.attribute.TopicSetting;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +29,8 @@ public final class PlanResource {
             Parameter.text("time", "The new retention.time; 'default' removes it. If absent, it stays.");
     private static final Parameter<String> SIZE =
             Parameter.text("size", "The new retention.size; 'default' removes it. If absent, it stays.");
+    private static final Parameter<String> LOG_TIME = Parameter.text("time", "The new log.retention-time.");
+    private static final Parameter<String> LOG_SIZE = Parameter.text("size", "The new log.retention-size.");
     private static final Parameter<String> ONLY_TOPIC =
             Parameter.text("topic", "Plans to remove this topic from the group, instead of deleting the group.");
     private static final Parameter<String> OF_TOPIC =
@@ -51,6 +57,11 @@ public final class PlanResource {
                         .with(TIME, SIZE)
                         .requires(RequiredRole.LOGIN)
                         .returns(RetentionPlan.class, PlanResource::retention),
+                Operation.get(
+                                HttpCall.BASE + "/plans/retention",
+                                "Estimates how many messages a new retention of the server would delete at once.")
+                        .with(LOG_TIME, LOG_SIZE)
+                        .responds(ServerRetentionPlan.class, PlanResource::serverRetention),
                 Operation.get(GROUP + "/delete", "Shows the offsets that would be deleted with a group.")
                         .with(ONLY_TOPIC)
                         .requires(RequiredRole.LOGIN)
@@ -67,6 +78,15 @@ public final class PlanResource {
         changes.compute(TopicSetting.RETENTION_SIZE.key(), (name, none) -> call.get(SIZE));
         changes.replaceAll((name, value) -> value.equals("default") ? "" : value);
         return RetentionPlan.of(admin, call.path("topic"), changes);
+    }
+
+    private static void serverRetention(HttpCall call) {
+        long timeMs = TimeText.require("time", call.get(LOG_TIME, "0s"), "a duration such as 7d")
+                .toMillis();
+        String size = call.get(LOG_SIZE, "0");
+        long bytes =
+                SizeText.parse(size).orElseThrow(() -> ProblemException.invalid("size", size, "a size such as 10GiB"));
+        call.respondSlowly(admin -> ServerRetentionPlan.of(admin, timeMs, bytes));
     }
 
     private static GroupDeletionPlan groupDeletion(HttpCall call, AdminAreas admin) {

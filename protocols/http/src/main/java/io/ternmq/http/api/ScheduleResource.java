@@ -53,7 +53,7 @@ public final class ScheduleResource {
                             ScheduleAdmin.Schedule schedule =
                                     call.body(ScheduleBody.class).schedule(call.path("schedule"));
                             respond(call, (schedules, name) -> {
-                                call.checkCreateOnly(() -> schedules.get(name));
+                                call.checkPrecondition(() -> schedules.get(name));
                                 return schedules.put(schedule);
                             });
                         }),

@@ -86,7 +86,7 @@ public final class TopicResource {
                 Operation.delete(TOPIC, "Deletes a topic with its messages and all group offsets for it.")
                         .with(MESSAGES_MAX)
                         .requires(RequiredRole.LOGIN)
-                        .returns(TopicView.class, TopicResource::delete),
+                        .responds(TopicView.class, TopicResource::delete),
                 Operation.post(
                                 TOPIC + "/purge",
                                 "Deletes a topic's stored messages; the topic, its offsets and its delayed messages stay.")
@@ -124,18 +124,18 @@ public final class TopicResource {
         TopicBody body = call.body(TopicBody.class, TopicBody.NOTHING);
         TopicAdmin.Change change = body.change();
         call.respond(admin -> {
-            call.checkCreateOnly(() -> admin.topics().get(call.path("topic")));
+            call.checkPrecondition(() -> admin.topics().get(call.path("topic")));
             return body.totalPartitions == null
                     ? admin.topics().put(call.path("topic"), change)
                     : admin.topics().putWithTotal(call.path("topic"), body.totalPartitions, change);
         });
     }
 
-    private static TopicView delete(HttpCall call, AdminAreas admin) {
+    private static void delete(HttpCall call) {
         Long messagesMax = call.get(MESSAGES_MAX);
-        return messagesMax == null
+        call.respond(admin -> messagesMax == null
                 ? admin.topics().delete(call.path("topic"))
-                : TopicDeletionPlan.applyWithin(admin, call.path("topic"), messagesMax);
+                : TopicDeletionPlan.applyWithin(admin, call.path("topic"), messagesMax));
     }
 
     private static void purge(HttpCall call) {

@@ -225,7 +225,7 @@ public final class UserResource {
     private static void put(HttpCall call) {
         AccountChange change = call.body(UserBody.class).change();
         call.respond(admin -> {
-            call.checkCreateOnly(() -> admin.accounts().get(call.path("user")));
+            call.checkPrecondition(() -> admin.accounts().get(call.path("user")));
             return admin.accounts().put(call.path("user"), change, AccountAdmin.Mode.PUT);
         });
     }

@@ -234,12 +234,15 @@ public final class HttpCall {
     }
 
     /**
-     * Rejects a create-only request ({@code If-None-Match: *}) if the resource already exists. The check and the change
-     * that follows are not atomic. Admin threads only.
+     * Rejects a create-only request ({@code If-None-Match: *}) if the resource already exists, and an update-only one
+     * ({@code If-Match: *}) if it does not. The check and the change that follows are not atomic. Admin threads only.
      *
      * @param lookup throws {@link AdminException.Kind#NOT_FOUND} if the resource does not exist
      */
-    public void checkCreateOnly(Supplier<?> lookup) {
+    public void checkPrecondition(Supplier<?> lookup) {
+        if ("*".equals(request().getHeader("If-Match"))) {
+            var _ = lookup.get();
+        }
         if ("*".equals(request().getHeader("If-None-Match"))
                 && AdminException.ifFound(lookup).isPresent()) {
             throw new AdminException(AdminException.Kind.INVALID, Problem.EXISTS, "this name is already in use");

@@ -1,7 +1,10 @@
 package io.ternmq.tests.console;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
 import io.ternmq.TransactionChecker;
@@ -18,9 +21,13 @@ import io.ternmq.server.settings.SettingsReader;
 import io.ternmq.web.WebOptions;
 import io.ternmq.web.WebServer;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -38,6 +45,7 @@ final class Console implements AutoCloseable {
     private static final Map<String, Integer> CLUSTER_PORTS = new ConcurrentHashMap<>();
 
     private static final int PORTS_OF_THREE_SHARDS = 30;
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private final int port;
     private final Supplier<TernMQ> clients;
@@ -167,6 +175,23 @@ final class Console implements AutoCloseable {
     /** @param place behind the #, such as {@code topics/orders} */
     String page(String place) {
         return "http://127.0.0.1:" + port + "/#/" + place;
+    }
+
+    /** Makes a request of the REST API, which must succeed. */
+    ObjectNode rest(String method, String path, String json) {
+        HttpResponse<String> response = HTTP.sendAsync(
+                        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api/v1/" + path))
+                                .header("Content-Type", "application/json")
+                                .method(method, HttpRequest.BodyPublishers.ofString(json))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .join();
+        assertThat(response.statusCode()).as(response.body()).isLessThan(300);
+        try {
+            return (ObjectNode) Browser.JSON.readTree(response.body().isEmpty() ? "{}" : response.body());
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Returns the queue as an application has it, to be given to {@link #disconnect}. */

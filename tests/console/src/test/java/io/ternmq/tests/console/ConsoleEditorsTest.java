@@ -5,11 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -26,7 +21,6 @@ class ConsoleEditorsTest {
             "body": "id,amount\\r\\n7,1O\\n\\rend\\r\\n", "keys": ["order-7", "cart-3"], "tag": "paid", "orderingKey": "customer-7",
             "properties": {"address": "street=1 Main\\r\\ncity=X", "a=b": " padded ", "quote": "\\"q\\"", "__TypeId__": "Order"}""";
 
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static Browser browser;
     private static Console console;
     private static Page page;
@@ -67,8 +61,8 @@ class ConsoleEditorsTest {
             })
     void aResentMessageDiffersOnlyInItsTag(String fields) throws Exception {
         String topic = "resent" + Integer.toUnsignedString(fields.hashCode());
-        rest("PUT", "topics/" + topic, "{\"partitions\": 1}");
-        rest("POST", "topics/" + topic + "/messages", "{" + fields + "}");
+        console.rest("PUT", "topics/" + topic, "{\"partitions\": 1}");
+        console.rest("POST", "topics/" + topic + "/messages", "{" + fields + "}");
 
         page.go(console.page("topics/" + topic));
         page.clickInRow("");
@@ -78,18 +72,20 @@ class ConsoleEditorsTest {
         page.click("Send");
         page.sees("Stored in partition");
 
-        JsonNode messages = rest("GET", "topics/" + topic + "/messages", "").get("items");
+        JsonNode messages =
+                console.rest("GET", "topics/" + topic + "/messages", "").get("items");
         assertThat(messages).hasSize(2).anyMatch(one -> one.path("tag").asText().equals("mended"));
         assertThat(content(messages.get(0), "TAGS")).isEqualTo(content(messages.get(1), "TAGS"));
     }
 
     @Test
     void aRedrivenDeadLetterDiffersOnlyInTheEditedLines() throws Exception {
-        rest("PUT", "groups/billing", "{\"retriesMax\": 0}");
-        rest("POST", "topics/orders/messages", "{" + AWKWARD + "}");
-        JsonNode taken = rest("POST", "groups/billing/take?topic=orders&wait=30s", "");
-        rest("POST", "leases/" + taken.at("/items/0/lease").asText() + "/give-back", "");
-        ObjectNode expected = content(rest("GET", "topics/orders/messages", "").at("/items/0"));
+        console.rest("PUT", "groups/billing", "{\"retriesMax\": 0}");
+        console.rest("POST", "topics/orders/messages", "{" + AWKWARD + "}");
+        JsonNode taken = console.rest("POST", "groups/billing/take?topic=orders&wait=30s", "");
+        console.rest("POST", "leases/" + taken.at("/items/0/lease").asText() + "/give-back", "");
+        ObjectNode expected =
+                content(console.rest("GET", "topics/orders/messages", "").at("/items/0"));
 
         page.go(console.page("dead-letters"));
         page.clickInRow("order-7");
@@ -101,37 +97,38 @@ class ConsoleEditorsTest {
 
         expected.put("body", "id,amount,note\r\n6,1\r\n7,1O\n\rend\r\n");
         expected.withObject("/properties").put("added", "a\nb").remove("__TypeId__");
-        assertThat(content(rest("GET", "topics/orders/messages", "").at("/items/0"), "REDRIVEN_FROM"))
+        assertThat(content(console.rest("GET", "topics/orders/messages", "").at("/items/0"), "REDRIVEN_FROM"))
                 .isEqualTo(expected);
     }
 
     @Test
     void aScheduleKeepsItsStartItsMessageAndAConcurrentPause() throws Exception {
-        rest("PUT", "schedules/report", """
+        console.rest("PUT", "schedules/report", """
                 {"every": "24h", "start": "2090-01-01T03:00:00Z", "topic": "reports", %s}""".formatted(AWKWARD));
         page.go(console.page("schedules?at=report"));
         page.click("Edit");
         page.fill("Topic", "archive");
-        rest("POST", "schedules/report/pause", "");
-        ObjectNode expected = rest("GET", "schedules/report", "").put("topic", "archive");
+        console.rest("POST", "schedules/report/pause", "");
+        ObjectNode expected = console.rest("GET", "schedules/report", "").put("topic", "archive");
 
         page.click("Save");
         page.sees("Saved report");
 
-        assertThat(rest("GET", "schedules/report", "")).isEqualTo(expected);
+        assertThat(console.rest("GET", "schedules/report", "")).isEqualTo(expected);
     }
 
     @Test
     void aGroupAndItsFairKeysKeepEachOthersSettings() throws Exception {
-        rest("PUT", "groups/render", "{}");
+        console.rest("PUT", "groups/render", "{}");
         page.go(console.page("groups/render"));
         page.click("Edit");
         page.fill("Header of fair keys", "tenant");
         page.fill("Concurrency limit", "4");
         page.click("Save");
         page.sees("Fair keys");
-        rest("POST", "topics/pages/messages", "{\"body\": \"x\", \"properties\": {\"tenant\": \"<b>a b</b>\"}}");
-        rest("POST", "groups/render/take?topic=pages&wait=30s", "");
+        console.rest(
+                "POST", "topics/pages/messages", "{\"body\": \"x\", \"properties\": {\"tenant\": \"<b>a b</b>\"}}");
+        console.rest("POST", "groups/render/take?topic=pages&wait=30s", "");
         page.sees("<b>a b</b>");
         page.click("Edit key");
         page.tick("Pause");
@@ -141,15 +138,15 @@ class ConsoleEditorsTest {
         page.fill("Maximum retries", "7");
         page.click("Save");
         page.sees("7, unless");
-        assertThat(rest("GET", "groups/render", "").get("attributes").fieldNames())
+        assertThat(console.rest("GET", "groups/render", "").get("attributes").fieldNames())
                 .toIterable()
                 .containsExactlyInAnyOrder("fair.header", "fair.concurrency", "fair.paused.<b>a%20b</b>");
     }
 
     @Test
     void aRuleKeepsPatternsWithSeparators() throws Exception {
-        rest("PUT", "alerts/rules/a-wallet", "{\"watch\": \"transaction-age\", \"of\": [\"wallet 1,2\"]}");
-        ObjectNode expected = rest("GET", "alerts/rules/a-wallet", "").put("above", 77);
+        console.rest("PUT", "alerts/rules/a-wallet", "{\"watch\": \"transaction-age\", \"of\": [\"wallet 1,2\"]}");
+        ObjectNode expected = console.rest("GET", "alerts/rules/a-wallet", "").put("above", 77);
 
         page.go(console.page("alerts?tab=rules"));
         page.sees("a-wallet");
@@ -159,32 +156,32 @@ class ConsoleEditorsTest {
         page.click("Save");
         page.sees("Saved a-wallet");
 
-        assertThat(rest("GET", "alerts/rules/a-wallet", "")).isEqualTo(expected);
+        assertThat(console.rest("GET", "alerts/rules/a-wallet", "")).isEqualTo(expected);
     }
 
     @Test
     void aTopicAndAGroupKeepWhatOthersChangedMeanwhile() throws Exception {
-        rest("PUT", "topics/prices", "{\"attributes\": {\"cleanup.policy\": \"compact,delete\"}}");
+        console.rest("PUT", "topics/prices", "{\"attributes\": {\"cleanup.policy\": \"compact,delete\"}}");
         page.go(console.page("topics/prices"));
         page.click("Edit");
         page.tick("Writable");
-        JsonNode topic = rest("PUT", "topics/prices", "{\"readable\": false}");
+        JsonNode topic = console.rest("PUT", "topics/prices", "{\"readable\": false}");
         page.click("Save");
         page.sees("Saved prices");
 
-        rest("PUT", "groups/shipping", "{}");
+        console.rest("PUT", "groups/shipping", "{}");
         page.go(console.page("groups/shipping"));
         page.sees("Maximum retries");
         page.click("Edit");
         page.tick("Consumption enabled");
-        ObjectNode group = rest("PUT", "groups/shipping", "{\"retriesMax\": 2}");
+        ObjectNode group = console.rest("PUT", "groups/shipping", "{\"retriesMax\": 2}");
         page.click("Save");
         page.sees("Saved shipping");
 
-        ObjectNode saved = rest("GET", "topics/prices", "");
+        ObjectNode saved = console.rest("GET", "topics/prices", "");
         assertThat(saved.get("attributes")).isEqualTo(topic.get("attributes"));
         assertThat(List.of(saved.get("readable"), saved.get("writable"))).noneMatch(JsonNode::asBoolean);
-        assertThat(rest("GET", "groups/shipping", "")).isEqualTo(group.put("consumeEnabled", false));
+        assertThat(console.rest("GET", "groups/shipping", "")).isEqualTo(group.put("consumeEnabled", false));
     }
 
     @Test
@@ -237,16 +234,5 @@ class ConsoleEditorsTest {
         ObjectNode content = message.<ObjectNode>deepCopy().retain("body", "encoding", "keys", "binary", "properties");
         content.withObject("/properties").remove(List.of(ignoredProperties)).remove("UNIQ_KEY");
         return content;
-    }
-
-    private static ObjectNode rest(String method, String path, String json) throws IOException, InterruptedException {
-        HttpResponse<String> response = HTTP.send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + console.port() + "/api/v1/" + path))
-                        .header("Content-Type", "application/json")
-                        .method(method, HttpRequest.BodyPublishers.ofString(json))
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
-        assertThat(response.statusCode()).as(response.body()).isLessThan(300);
-        return (ObjectNode) Browser.JSON.readTree(response.body().isEmpty() ? "{}" : response.body());
     }
 }

@@ -80,4 +80,22 @@ class ConsoleOnEveryQueueTest {
             return Console.Setup.EMBEDDED;
         }
     }
+
+    @Nested
+    @Tag("soak")
+    class FlowOnCluster extends FlowScenarios {
+        @Override
+        Console.Setup setup() {
+            return Console.Setup.CLUSTER;
+        }
+    }
+
+    @Nested
+    @Tag("soak")
+    class FlowOnPostgreSql extends FlowScenarios {
+        @Override
+        Console.Setup setup() {
+            return Console.Setup.POSTGRESQL;
+        }
+    }
 }

@@ -73,6 +73,9 @@ class ConsoleOperationsTest {
         page.click("Back up now");
         page.click("Back up");
         page.sees("failed");
+        page.go(console.page("changes?text=Backup+Failed"));
+        page.sees("(server)");
+        page.sees("outcome=failed: ");
 
         page.go(console.page(""));
         page.sees("mailer has 7 dead letters.");
@@ -107,6 +110,8 @@ class ConsoleOperationsTest {
                 .startAt(StartAt.EARLIEST)
                 .open()) {
             receiver.receive(1, WAIT, WAIT).forEach(one -> one.ack());
+            await().atMost(WAIT)
+                    .until(() -> shop.mq().admin().lag("courier", "parcels").messages() == 1_999);
             page.go(console.page("groups/courier"));
             page.sees("Not at this rate: the lag does not shrink.");
 

@@ -442,7 +442,8 @@ abstract class ConsoleScenarios {
         page.fill(
                 "Exported definitions",
                 "{\"schedules\":[{\"name\":\"fee\",\"topic\":\"mail\",\"every\":\"24h\",\"paused\":true,\"body\":[10.10]}]}");
-        page.click("Import");
+        page.click("Show the changes");
+        page.click("Import 1 change");
         page.sees("Imported");
         page.go(console.page("schedules?at=fee"));
         page.sees("[10.10]");
@@ -467,6 +468,9 @@ abstract class ConsoleScenarios {
         try (Console open = Console.start(setup(), other, "server.host=0.0.0.0", "server.advertise=127.0.0.1")) {
             page.go(open.page("topics"));
             page.sees("Sign in to TernMQ");
+            if (setup() != Console.Setup.EMBEDDED) { // a server that others can reach creates an administrator
+                page.click("Sign in with the server token");
+            }
             page.fill("Token", "not this one");
             page.click("Sign in");
             page.sees("Invalid token");
@@ -508,6 +512,7 @@ abstract class ConsoleScenarios {
             page.click("Create administrator");
             page.fill("Name", "ada");
             page.fill("Password", "lovelace");
+            page.fill("Repeat the password", "lovelace");
             page.click("Create");
             page.sees("Sign in to TernMQ");
             page.fill("User", "ada");
@@ -547,8 +552,9 @@ abstract class ConsoleScenarios {
             page.click("Create administrator");
             page.fill("Name", "ada");
             page.fill("Password", "lovelace");
+            page.fill("Repeat the password", "lovelace");
             page.click("Create");
-            signIn("ada", "lovelace");
+            page.signIn("ada", "lovelace");
             page.click("Create user");
             page.fill("Name", "postman");
             page.fill("Password", "rings twice");
@@ -563,7 +569,7 @@ abstract class ConsoleScenarios {
             page.sees("Sign in to TernMQ");
             page.complaints().clear(); // the requests that found the session ended
 
-            signIn("postman", "rings twice");
+            page.signIn("postman", "rings twice");
             page.sees("mailer has 7 dead letters");
             assertThat(page.text()).doesNotContain("orders", "payments");
             page.click("Topics");
@@ -593,13 +599,6 @@ abstract class ConsoleScenarios {
             assertThat(page.complaints()).as("no request was denied").isEmpty();
             page.leave();
         }
-    }
-
-    void signIn(String user, String password) {
-        page.sees("Sign in to TernMQ");
-        page.fill("User", user);
-        page.fill("Password", password);
-        page.click("Sign in");
     }
 
     @Test

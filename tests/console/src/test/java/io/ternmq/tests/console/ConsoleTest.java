@@ -77,8 +77,9 @@ class ConsoleTest extends ConsoleScenarios {
             page.click("Create administrator");
             page.fill("Name", "ada");
             page.fill("Password", "lovelace");
+            page.fill("Repeat the password", "lovelace");
             page.click("Create");
-            signIn("ada", "lovelace");
+            page.signIn("ada", "lovelace");
             page.sees("Default quota");
 
             page.click("Set quota");

@@ -177,7 +177,7 @@ final class MqttInBrowserTest {
         page.sees("保留消息");
         page.screenshot(Path.of("target", "mqtt-retained.png"));
         page.click("删除所有匹配项");
-        page.sees("删除 heat/+ 的保留消息？");
+        page.sees("删除 heat/+ 的 2 条保留消息？");
         page.click("删除");
         page.sees("已删除 2 条消息");
 

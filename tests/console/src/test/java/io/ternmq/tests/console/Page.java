@@ -12,6 +12,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** A page in the browser, used as a person would: by what can be read on it, with mouse and keyboard. One thread. */
 final class Page {
@@ -136,6 +138,28 @@ final class Page {
         clickOn("(" + FIND + ")(" + quoted(text) + ", " + quoted(BUTTONS) + ")", text);
     }
 
+    /** The second click of a double click. */
+    void clickAgain(String text) {
+        clickOn("(" + FIND + ")(" + quoted(text) + ", " + quoted(BUTTONS) + ")", text, 2);
+    }
+
+    /** Waits until the pattern can be read, and returns the number in its group. */
+    int number(String pattern) {
+        Pattern compiled = Pattern.compile(pattern);
+        Matcher found = await().alias(pattern)
+                .atMost(SEEN_MAX)
+                .pollInterval(LOOK_EVERY)
+                .until(() -> compiled.matcher(text()), Matcher::find);
+        return Integer.parseInt(found.group(1).replace(",", ""));
+    }
+
+    void signIn(String user, String password) {
+        sees("Sign in to TernMQ");
+        fill("User", user);
+        fill("Password", password);
+        click("Sign in");
+    }
+
     /** Ticks the box that is called so. */
     void tick(String label) {
         clickOn("(" + FIND + ")(" + quoted(label) + ", 'input[type=checkbox], label.check')", label);
@@ -159,6 +183,10 @@ final class Page {
     }
 
     private void clickOn(String find, String name) {
+        clickOn(find, name, 1);
+    }
+
+    private void clickOn(String find, String name, int clickCount) {
         JsonNode place = await().alias("to press: " + name)
                 .atMost(SEEN_MAX)
                 .pollInterval(LOOK_EVERY)
@@ -183,7 +211,7 @@ final class Page {
                             "button",
                             "left",
                             "clickCount",
-                            1));
+                            clickCount));
         }
     }
 
@@ -225,7 +253,7 @@ final class Page {
     /** Presses a key, such as Tab or Enter. */
     void press(String key) {
         String text = key.equals("Enter") ? "\r" : key.length() == 1 ? key : "";
-        int code = Map.of("Tab", 9, "Enter", 13, "Escape", 27).getOrDefault(key, (int) key.charAt(0));
+        int code = Map.of("Tab", 9, "Enter", 13, "Escape", 27, "ArrowDown", 40).getOrDefault(key, (int) key.charAt(0));
         ask(
                 "Input.dispatchKeyEvent",
                 Map.of("type", "keyDown", "key", key, "text", text, "windowsVirtualKeyCode", code));

@@ -6,6 +6,7 @@ import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AlertMetric;
 import io.ternmq.admin.AlertRule;
 import io.ternmq.admin.Audited;
+import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.admin.Reading;
 import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.alert.rule.RuleEvaluator;
@@ -57,6 +58,7 @@ class ServerTextsTest {
                 .map(operation -> operation.getAnnotation(Audited.class))
                 .filter(Objects::nonNull)
                 .map(Audited::value)
+                .flatMap(action -> action.equals("dlq") ? withVerbs("dlq %s") : Stream.of(action))
                 .toList();
         assertThat(actions).contains("group reset");
         assertThat(keys("words/zh-server.js")).containsAll(actions);
@@ -113,10 +115,16 @@ class ServerTextsTest {
     void noTranslatedTextWasRewordedInTheServer() throws IOException {
         String sources = sources("admin", "core/broker", "core/node", "integrations/alert", "protocols/http")
                 .replaceAll("\"\\s*\\+\\s*\"", "");
+        assertThat(sources).contains(".verb() + \" dead letters of \"");
+        String texts = sources + withVerbs("dlq %1$s, %1$s dead letters of ").toList();
         assertThat(keys("words/zh-server.js").stream()
                         .flatMap(key -> Stream.of(key.split(PLACEHOLDER, -1)))
-                        .filter(fragment -> !sources.contains(fragment)))
+                        .filter(fragment -> !texts.contains(fragment)))
                 .isEmpty();
+    }
+
+    private static Stream<String> withVerbs(String format) {
+        return Stream.of(DeadLetterAdmin.Action.values()).map(action -> format.formatted(action.verb()));
     }
 
     private static List<String> keys(String file) throws IOException {

@@ -52,7 +52,8 @@ final class MessageGrants {
                 tail.items().stream()
                         .filter(message -> call.mayRead(query.topic(), message))
                         .toList(),
-                tail.cursor());
+                tail.cursor(),
+                tail.isBehind());
     }
 
     private static List<MessageView> search(GrantedCall call) {

@@ -129,7 +129,9 @@ final class ShardMonitor implements MonitorAdmin {
                 waiting.deadLetters().values().stream()
                         .mapToLong(Long::longValue)
                         .sum(),
-                waiting.timed().values().stream().mapToLong(Long::longValue).sum(),
+                service.timers().counts().values().stream()
+                        .mapToLong(Long::longValue)
+                        .sum(),
                 waiting.undecided(),
                 shardStats.logBytes());
     }

@@ -13,7 +13,9 @@ import io.ternmq.protocol.naming.Names;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The messages of all shards. */
@@ -43,14 +45,32 @@ record AllMessages(ShardCalls calls) implements MessageAdmin {
     @Override
     public Tail tail(MessageQuery query, String cursor, int limit) {
         List<String> cursors = MessagePages.split(cursor, calls.shards().size());
+        var parts = calls.successful(calls.each(
+                calls.shards(), (shard, admin) -> admin.messages().tail(query, cursors.get(shard.number()), limit)));
+        Map<Integer, Long> shares = parts.stream()
+                .flatMap(part -> part.value().items().stream()
+                        .map(message -> Map.entry(part.shard().number(), message)))
+                .sorted(Map.Entry.comparingByValue(OLDEST_FIRST))
+                .limit(limit)
+                .collect(Collectors.groupingBy(Map.Entry::getKey, Collectors.counting()));
+
         List<MessageView> items = new ArrayList<>();
-        for (var part : calls.successful(calls.each(
-                calls.shards(), (shard, admin) -> admin.messages().tail(query, cursors.get(shard.number()), limit)))) {
-            items.addAll(part.value().items());
-            cursors.set(part.shard().number(), part.value().cursor());
+        boolean isBehind = false;
+        for (var part : parts) {
+            int number = part.shard().number();
+            int share = shares.getOrDefault(number, 0L).intValue();
+            Tail tail = part.value();
+            if (share < tail.items().size()) { // only the shard can make a cursor for the first that does not fit
+                tail = share == 0
+                        ? new Tail(List.of(), cursors.get(number), true)
+                        : calls.of(part.shard()).messages().tail(query, cursors.get(number), share);
+            }
+            items.addAll(tail.items());
+            isBehind |= tail.isBehind();
+            cursors.set(number, tail.cursor());
         }
         items.sort(OLDEST_FIRST);
-        return new Tail(items, String.join(MessagePages.SEPARATOR, cursors));
+        return new Tail(items, String.join(MessagePages.SEPARATOR, cursors), isBehind);
     }
 
     @Override
