@@ -169,8 +169,8 @@
 
   <build>
     <plugins>
-      <!-- The compiler needs the system property idea.plugins.compatible.build. It sets that itself, but can lose it in
-           a parallel build, so .mvn/jvm.config sets it too. -->
+      <!-- The compiler needs the system properties idea.plugins.compatible.build and ide.can.use.coroutines.fork. It
+           sets them itself, but can lose them in a parallel build, so .mvn/jvm.config sets them too. -->
       <plugin>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-maven-plugin</artifactId>
