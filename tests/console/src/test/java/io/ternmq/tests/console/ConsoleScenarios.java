@@ -465,10 +465,12 @@ abstract class ConsoleScenarios {
 
     @Test
     void othersShowTheTokenOnceAndAreNotedByName(@TempDir Path other) throws IOException {
-        try (Console open = Console.start(setup(), other, "server.host=0.0.0.0", "server.advertise=127.0.0.1")) {
+        // A cluster that other machines can reach would also need a secret for its nodes.
+        Console.Setup setup = setup() == Console.Setup.CLUSTER ? Console.Setup.SERVER : setup();
+        try (Console open = Console.start(setup, other, "server.host=0.0.0.0", "server.advertise=127.0.0.1")) {
             page.go(open.page("topics"));
             page.sees("Sign in to TernMQ");
-            if (setup() != Console.Setup.EMBEDDED) { // a server that others can reach creates an administrator
+            if (setup == Console.Setup.SERVER) { // it has created an administrator, so it asks for a password first
                 page.click("Sign in with the server token");
             }
             page.fill("Token", "not this one");
