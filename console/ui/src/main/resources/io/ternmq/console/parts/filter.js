@@ -15,6 +15,8 @@ function apply() {
 }
 
 watch(() => route.parts.join('/'), () => typed.clear());
+// A link or the Back button that sets a filter wins over text that was typed just before.
+watch(() => route.query, (now, before) => [...typed.keys()].filter((name) => now[name] !== before[name]).forEach((name) => typed.delete(name)));
 
 export function filterField(label, name, { isWide = false, type = 'search', placeholder, list } = {}) {
   return h('label', { key: name, class: { grow: isWide } }, [label, h('input', {
