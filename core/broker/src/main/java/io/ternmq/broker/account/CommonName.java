@@ -27,26 +27,28 @@ final class CommonName {
 
     /** Returns an empty string if the subject has no common name. */
     static String of(X500Principal subject) throws InvalidNameException {
-        // The usual form decodes every string as UTF-8. The canonical form gives the DER bytes of other encodings.
+        // The usual form misreads some encodings. The canonical form gives the DER bytes of those.
         List<Rdn> parts = new LdapName(subject.getName()).getRdns();
         List<Rdn> canonical = new LdapName(subject.getName(X500Principal.CANONICAL)).getRdns();
         for (int i = 0; i < parts.size(); i++) {
             if (parts.get(i).getType().equalsIgnoreCase("CN")) {
-                String asUtf8 = parts.get(i).getValue().toString();
-                return canonical.get(i).getValue() instanceof byte[] der ? decode(der, asUtf8) : asUtf8;
+                String usual = parts.get(i).getValue().toString();
+                return canonical.get(i).getValue() instanceof byte[] der ? decode(der, usual) : usual;
             }
         }
         return "";
     }
 
-    private static String decode(byte[] der, String asUtf8) {
+    private static String decode(byte[] der, String usual) {
         if (der[0] == BMP_STRING) {
             return content(der, StandardCharsets.UTF_16BE);
         }
+        if (der[0] != T61_STRING) {
+            return usual;
+        }
         // In practice, a T61String holds either UTF-8 or Latin-1.
-        return der[0] == T61_STRING && asUtf8.indexOf(UNDECODABLE) >= 0
-                ? content(der, StandardCharsets.ISO_8859_1)
-                : asUtf8;
+        String text = content(der, StandardCharsets.UTF_8);
+        return text.indexOf(UNDECODABLE) < 0 ? text : content(der, StandardCharsets.ISO_8859_1);
     }
 
     private static String content(byte[] der, Charset charset) {
