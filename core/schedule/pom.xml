@@ -46,7 +46,8 @@
     <dependency>
       <groupId>org.quartz-scheduler</groupId>
       <artifactId>quartz</artifactId>
-      <version>2.5.2</version>
+      <!-- On the day of LW, 2.5.2 skips the early hours of a range such as 22-12. -->
+      <version>2.5.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>

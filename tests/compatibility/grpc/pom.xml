@@ -48,6 +48,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- For RocketMQ's older clients. -->
+      <groupId>com.alibaba</groupId>
+      <artifactId>fastjson</artifactId>
+      <version>1.2.83</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- The contract suite's MQTT client. -->
       <groupId>org.eclipse.paho</groupId>
       <artifactId>org.eclipse.paho.mqttv5.client</artifactId>

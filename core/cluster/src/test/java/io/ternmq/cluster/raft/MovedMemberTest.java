@@ -32,6 +32,7 @@ class MovedMemberTest {
             RatisNode moved = group.add();
             silent.setSoTimeout((int) RaftTestGroup.PATIENCE.toMillis());
             try (Socket attempt = silent.accept()) {
+                assertThat(attempt.getInputStream().read()).as("the first byte").isNotNegative();
                 group.restart(1, 600_000);
 
                 HostResolver.SERVER.pin(NAME, InetAddress.getLoopbackAddress());

@@ -18,12 +18,12 @@ import org.apache.kafka.common.serialization.StringSerializer;
 final class JavaClientProgram {
     private JavaClientProgram() {}
 
-    /** Takes the address, the user, its secret and the topic. */
+    /** Takes the address, the user, its secret and the topic. Without a user, it does not log in. */
     public static void main(String[] arguments) throws Exception {
         String topic = arguments[3];
         Map<String, Object> settings = new HashMap<>(Map.of(
                 "bootstrap.servers", arguments[0],
-                "security.protocol", "SASL_PLAINTEXT",
+                "security.protocol", arguments[1].isEmpty() ? "PLAINTEXT" : "SASL_PLAINTEXT",
                 "sasl.mechanism", "SCRAM-SHA-256",
                 "sasl.jaas.config",
                         "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\" password=\"%s\";"

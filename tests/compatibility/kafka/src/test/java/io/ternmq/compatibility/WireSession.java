@@ -51,7 +51,7 @@ final class WireSession implements AutoCloseable {
                         .put(bytes)
                         .array());
         if (request instanceof ProduceRequestData produce && produce.acks() == 0) {
-            return Map.of();
+            return new TreeMap<>();
         }
         var in = new DataInputStream(socket.getInputStream());
         ByteBuffer input = ByteBuffer.wrap(in.readNBytes(in.readInt()));
@@ -68,7 +68,7 @@ final class WireSession implements AutoCloseable {
                 .getMethod("write", response.getClass(), short.class)
                 .invoke(null, response, (short) version);
         flatten("", (JsonNode) json, fields);
-        return Collections.unmodifiableMap(fields);
+        return fields;
     }
 
     static boolean isErrorCode(String path) {
