@@ -22,15 +22,21 @@ final class JavaClientProgram {
     public static void main(String[] arguments) throws Exception {
         String topic = arguments[3];
         Map<String, Object> settings = new HashMap<>(Map.of(
-                "bootstrap.servers", arguments[0],
-                "security.protocol", arguments[1].isEmpty() ? "PLAINTEXT" : "SASL_PLAINTEXT",
-                "sasl.mechanism", "SCRAM-SHA-256",
+                "bootstrap.servers",
+                arguments[0],
+                "security.protocol",
+                arguments[1].isEmpty() ? "PLAINTEXT" : "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "SCRAM-SHA-256",
                 "sasl.jaas.config",
-                        "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\" password=\"%s\";"
-                                .formatted(arguments[1], arguments[2]),
-                "enable.idempotence", "true",
-                "group.id", topic,
-                "auto.offset.reset", "earliest"));
+                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"%s\" password=\"%s\";"
+                        .formatted(arguments[1], arguments[2]),
+                "enable.idempotence",
+                "true",
+                "group.id",
+                topic,
+                "auto.offset.reset",
+                "earliest"));
         System.out.println("version "
                 + KafkaProducer.class
                         .getProtectionDomain()

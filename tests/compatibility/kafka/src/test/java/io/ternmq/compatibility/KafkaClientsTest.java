@@ -2,9 +2,9 @@ package io.ternmq.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,7 +19,8 @@ class KafkaClientsTest {
     void java(String version) throws Exception {
         String classPath = ClientProcesses.classPathWithClient(version);
         // The login of version 2 needs a method that Java no longer supports.
-        var arguments = new ArrayList<>(version.startsWith("2.") ? List.of(KafkaServers.address(), "", "") : KafkaServers.login());
+        var arguments = new ArrayList<>(
+                version.startsWith("2.") ? List.of(KafkaServers.address(), "", "") : KafkaServers.login());
         arguments.add("java-" + version);
 
         assertThat(ClientProcesses.output(ClientProcesses.java(classPath, JavaClientProgram.class.getName(), arguments))
