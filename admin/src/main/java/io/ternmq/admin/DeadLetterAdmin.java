@@ -379,7 +379,10 @@ public interface DeadLetterAdmin {
     }
 
     /** A dead letter that could not be resolved, and stays as it is. */
-    record Failure(long offset, String id, @Name String problem) {}
+    record Failure(long offset, String id, @Name String problem) {
+        /** The problem of a dead letter that is resolved already. */
+        public static final String RESOLVED = "it was redriven before";
+    }
 
     /**
      * A dead letter that the caller has read.

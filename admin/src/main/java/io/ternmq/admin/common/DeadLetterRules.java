@@ -45,7 +45,6 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
     /** The fewest dead letters that a step reads at once, however few it may resolve. */
     private static final int PAGE_MIN = 100;
 
-    private static final String RESOLVED = "it was redriven before";
     private static final String GONE = "it no longer exists";
 
     private final Jobs jobs;
@@ -439,7 +438,7 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
                 offsets.get(next[0]++),
                 switch (result) {
                     case SENT -> null;
-                    case MARKED -> RESOLVED;
+                    case MARKED -> Failure.RESOLVED;
                     case MISSING -> GONE;
                 });
         // After a failure they are sent singly, which shows whose fault it is, and then in growing batches.
@@ -496,7 +495,7 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
                 if (problem == null) {
                     resolved.merge(topic, 1L, Long::sum);
                     onResolved.accept(offset);
-                } else if (reportsResolved || !problem.equals(RESOLVED)) {
+                } else if (reportsResolved || !problem.equals(Failure.RESOLVED)) {
                     failures.add(new Failure(offset, letter.id(), problem));
                 }
             }));

@@ -3,6 +3,7 @@ package io.ternmq.cli.dlq;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.admin.DeadLetterAdmin.DeadLetter;
 import io.ternmq.admin.MessageAdmin;
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.MessageView;
 import io.ternmq.cli.message.BodyOptions;
 import io.ternmq.cli.message.ExportReader;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Finds the dead letters of an export, and what the operator has changed in them. Not thread-safe. */
 final class EditedExport {
@@ -57,7 +59,7 @@ final class EditedExport {
         }
         MessageAdmin.Edit edit;
         try {
-            edit = changes(found.get().letter().message(), ExportedMessage.read(line));
+            edit = changes(found.get().letter().message(), fields, ExportedMessage.read(line));
         } catch (IllegalArgumentException invalid) {
             run.fail(offset, id, "line " + lineNumber + ": " + invalid.getMessage());
             return;
@@ -93,8 +95,10 @@ final class EditedExport {
         return Optional.empty();
     }
 
-    private static MessageAdmin.Edit changes(MessageView stored, ExportedMessage edited) {
+    private static MessageAdmin.Edit changes(MessageView stored, JsonObject fields, ExportedMessage edited) {
         ExportedMessage before = ExportedMessage.of(stored);
+        requireNoLostEdit(fields, before, edited, PropertyNames.KEYS, "keyList", "keys", "key");
+        requireNoLostEdit(fields, before, edited, PropertyNames.TAGS, "tag");
         Map<String, String> changes = new TreeMap<>(edited.properties());
         before.properties().forEach((name, value) -> {
             changes.putIfAbsent(name, "");
@@ -112,5 +116,31 @@ final class EditedExport {
                 null,
                 Arrays.equals(edited.body(), stored.body()) ? null : edited.body(),
                 changes.isEmpty() ? null : changes);
+    }
+
+    /** A line has the keys and the tag in several fields, of which only one is read. */
+    private static void requireNoLostEdit(
+            JsonObject fields, ExportedMessage before, ExportedMessage edited, String property, String... names) {
+        JsonObject properties = fields.object("properties");
+        Map<String, String> given = new TreeMap<>();
+        if (properties.names().contains(property)) {
+            given.put("properties." + property, properties.text(property, ""));
+        }
+        for (String name : names) {
+            Object value = fields.toMap().get(name);
+            if (value != null) {
+                given.put(name, value instanceof String text ? text : MessageKeys.join(fields.texts(name)));
+            }
+        }
+
+        List<String> known = Stream.of(before, edited)
+                .map(message -> MessageKeys.unescape(message.properties().getOrDefault(property, "")))
+                .toList();
+        given.forEach((name, value) -> {
+            if (!known.contains(value) && !known.contains(MessageKeys.unescape(value))) {
+                throw new IllegalArgumentException(name + ": '" + value + "' (expected: the same in each of "
+                        + String.join(", ", given.keySet()) + ")");
+            }
+        });
     }
 }

@@ -176,7 +176,13 @@ final class ResolveRun {
     private void record(DeadLetterAdmin.Step step) {
         count += step.resolvedCount();
         step.resolved().forEach((topic, some) -> countByTopic.merge(topic, some, Long::sum));
-        step.failures().forEach(failure -> fail(failure.offset(), failure.id(), failure.problem()));
+        for (DeadLetterAdmin.Failure failure : step.failures()) {
+            if (failure.problem().equals(DeadLetterAdmin.Failure.RESOLVED)) {
+                skippedCount++;
+            } else {
+                fail(failure.offset(), failure.id(), failure.problem());
+            }
+        }
         limiter.charge((int) step.resolvedCount() - 1);
         progress.show(() -> String.format(
                 "%,d%s %s", count, plan == null ? "" : String.format(" of %,d", plan.count()), participle()));

@@ -1,5 +1,6 @@
 package io.ternmq.cli.group;
 
+import io.ternmq.admin.GroupView;
 import io.ternmq.admin.NumberedOffset;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.ServerAdmin;
@@ -110,6 +111,9 @@ final class GroupResetCommand extends QueueCommand {
             context.err()
                     .println("group " + group + (dryRun.isSet() ? " would resume" : " resumes") + " in topic " + topic
                             + since + ": " + reset.again() + " messages again, " + reset.skipped() + " skipped");
+            if (dryRun.isSet() && hasKafkaMembers(admin)) {
+                context.err().println("the reset is rejected while Kafka's consumers are active; stop them first");
+            }
             List<NumberedOffset> next = dryRun.isSet() ? reset.offsets() : reset.undoOffsets();
             if (!next.isEmpty()) {
                 context.err()
@@ -118,6 +122,11 @@ final class GroupResetCommand extends QueueCommand {
             }
             return ExitStatus.OK;
         });
+    }
+
+    private boolean hasKafkaMembers(ServerAdmin admin) {
+        GroupView.KafkaGroup kafka = admin.groups().get(group).kafka();
+        return kafka != null && kafka.members() > 0;
     }
 
     private void print(ServerAdmin admin, OffsetAdmin.Reset reset) {

@@ -136,9 +136,8 @@ interface MessageBodies extends AutoCloseable {
                     || UNMARKED_UTF_16
                             .matcher(new String(line, StandardCharsets.ISO_8859_1))
                             .matches()) {
-                throw new InvalidRequestException(
-                        "standard input: UTF-16 (expected: UTF-8; convert it with 'iconv -f UTF-16"
-                                + " -t UTF-8', or send it whole with --file)");
+                throw new InvalidRequestException("input: UTF-16 (expected: UTF-8; convert it with 'iconv -f UTF-16"
+                        + " -t UTF-8', or send it as one message with 'tern pub --file')");
             }
             return TextFile.toUtf8(line);
         }

@@ -44,7 +44,7 @@ class MessageBodiesTest {
         assertThatThrownBy(() -> MessageBodies.lines(new ByteArrayInputStream(input), 100)
                         .next())
                 .isInstanceOf(InvalidRequestException.class)
-                .hasMessageStartingWith("standard input: UTF-16 (expected: UTF-8");
+                .hasMessageStartingWith("input: UTF-16 (expected: UTF-8");
     }
 
     @Test

@@ -41,7 +41,7 @@ public final class Definitions implements DefinitionRules.Storage {
                 .toList();
     }
 
-    /** Returns null if the count for each shard describes the topic. */
+    /** Returns null if the topic has no stored total, or if there is one shard with that count. */
     private @Nullable Integer total(TopicConfig config) {
         Topic topic = shard.catalog().topic(config.name());
         PartitionMap map = topic == null || Names.isInternalTopic(topic.name())
@@ -51,7 +51,7 @@ public final class Definitions implements DefinitionRules.Storage {
             return null;
         }
         int total = map.activeCount(config.readQueues());
-        return total == shard.catalog().shardCount() * config.readQueues() ? null : total;
+        return shard.catalog().shardCount() == 1 && total == config.readQueues() ? null : total;
     }
 
     @Override

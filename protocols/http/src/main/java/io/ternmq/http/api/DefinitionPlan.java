@@ -103,7 +103,7 @@ public final class DefinitionPlan {
         var channels = new ChannelSection(admin, current.alertChannels());
         // Groups come first, so that none consumes a new topic with the default settings.
         plan(groups, document.groups(), GroupEntry::name);
-        plan(new TopicSection(admin, current.topics()), document.topics(), TopicEntry::name);
+        Set<String> topicNames = plan(new TopicSection(admin, current.topics()), document.topics(), TopicEntry::name);
         plan(schedules, document.schedules(), ScheduleBody::name);
         Set<String> channelNames = plan(channels, document.alertChannels(), ChannelChange::name);
         plan(new RuleSection(admin, current.alertRules(), channelNames), document.alertRules(), RuleJson::name);
@@ -114,6 +114,9 @@ public final class DefinitionPlan {
         for (ScheduleBody schedule : orEmpty(document.schedules())) {
             if (schedules.differsInPause(schedule)) {
                 notePause("schedule", schedule.name());
+            }
+            if (schedule.topic() != null && !topicNames.contains(schedule.topic())) {
+                notes.add("schedule " + schedule.name() + ": its topic " + schedule.topic() + " is not defined");
             }
             if (prunes && document.topics() != null) {
                 requireListedTopic(schedule, current);
@@ -142,6 +145,7 @@ public final class DefinitionPlan {
                 : Optional.of(new UserSection(admin));
         if (users.isPresent()) {
             Set<String> names = plan(users.get(), document.users(), UserEntry::name);
+            users.get().requireAdministrator(names);
             for (String user : plan(new QuotaSection(admin), document.quotas(), QuotaEntry::user)) {
                 boolean isListed = orEmpty(document.quotas()).stream().anyMatch(each -> user.equals(each.user()));
                 if (isListed && !user.equals(Quota.DEFAULT_USER) && !names.contains(user)) {
@@ -203,7 +207,7 @@ public final class DefinitionPlan {
         if (changed.isEmpty()) {
             return;
         }
-        section.check(changed.values().stream().map(Completed::stored).toList());
+        check(section, changed);
         List<Change> changes = new ArrayList<>();
         changed.forEach((name, wanted) -> {
             T before = section.current().get(name);
@@ -215,6 +219,27 @@ public final class DefinitionPlan {
                     before == null ? null : section.loss(name, wanted.shown())));
         });
         puts.add(new Step(changes, () -> section.put(List.copyOf(changed.values()))));
+    }
+
+    /** Checks the entries together, and after a rejection one by one, so that the error names its entry. */
+    private static <T> void check(DefinitionSection<T> section, Map<String, Completed<T>> entries) {
+        try {
+            section.check(entries.values().stream().map(Completed::stored).toList());
+        } catch (AdminException rejection) {
+            if (rejection.kind() == AdminException.Kind.INVALID) {
+                entries.forEach((name, entry) -> checkAlone(section, name, entry.stored()));
+            }
+            throw rejection;
+        }
+    }
+
+    private static <T> void checkAlone(DefinitionSection<T> section, String name, T entry) {
+        try {
+            section.check(List.of(entry));
+        } catch (AdminException rejection) {
+            String label = section.kind() + " " + name + ": ";
+            throw rejection.detail().startsWith(label) ? rejection : AdminException.invalid(label + rejection.detail());
+        }
     }
 
     private static <T> Completed<T> complete(DefinitionSection<T> section, String name, T entry, boolean keeps) {

@@ -11,11 +11,13 @@ import io.ternmq.admin.Role;
 import io.ternmq.http.api.DefinitionDocument.UserEntry;
 import io.ternmq.http.api.UserResource.GrantBody;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The users of a {@link DefinitionPlan}, with their grants. */
@@ -25,6 +27,7 @@ final class UserSection implements DefinitionSection<UserEntry> {
 
     private final AdminAreas admin;
     private final Map<String, UserEntry> current;
+    private final Map<String, UserEntry> changed = new HashMap<>();
 
     UserSection(AdminAreas admin) {
         this.admin = admin;
@@ -58,16 +61,16 @@ final class UserSection implements DefinitionSection<UserEntry> {
                 grants(name, or(given.grants(), base.grants())));
         var whole =
                 new UserEntry(name, shown.role(), shown.enabled(), given.password(), given.secret(), shown.grants());
-        List<String> changed = admin.accounts().changedCredentials(name, change(whole));
+        List<String> credentials = admin.accounts().changedCredentials(name, change(whole));
         // Storing the same password again would end the user's sessions.
         var stored = new UserEntry(
                 name,
                 shown.role(),
                 shown.enabled(),
-                changed.contains("password") ? given.password() : null,
-                changed.contains("secret") ? given.secret() : null,
+                credentials.contains("password") ? given.password() : null,
+                credentials.contains("secret") ? given.secret() : null,
                 shown.grants());
-        return new Completed<>(shown, stored, changed);
+        return new Completed<>(shown, stored, credentials);
     }
 
     private static List<Grant> grants(String user, @Nullable List<GrantBody> given) {
@@ -86,6 +89,29 @@ final class UserSection implements DefinitionSection<UserEntry> {
     private static AccountChange change(UserEntry user) {
         List<Grant> grants = grants(DefinitionDocument.requireName(user.name()), user.grants());
         return new AccountChange(user.role(), user.enabled(), user.password(), user.secret(), grants);
+    }
+
+    @Override
+    public void check(List<UserEntry> entries) {
+        entries.forEach(user -> changed.put(DefinitionDocument.requireName(user.name()), user));
+    }
+
+    /** The server would reject only the last of the changes that leave it without an administrator. */
+    void requireAdministrator(Set<String> remaining) {
+        boolean hasUsers =
+                Stream.concat(current.keySet().stream(), remaining.stream()).anyMatch(name -> !name.equals(EVERYONE));
+        if (hasUsers && remaining.stream().noneMatch(this::willAdminister)) {
+            throw AdminException.invalid("users: " + remaining
+                    + " (expected: at least one administrator: role admin, enabled, with a password or a secret)");
+        }
+    }
+
+    private boolean willAdminister(String name) {
+        UserEntry user = changed.getOrDefault(name, current.get(name));
+        return user != null
+                && user.role() == Role.ADMIN
+                && !Boolean.FALSE.equals(user.enabled())
+                && (current.containsKey(name) || user.password() != null || user.secret() != null);
     }
 
     /** Stores the administrators first, because there must always be one. */

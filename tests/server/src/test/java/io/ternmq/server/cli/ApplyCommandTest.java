@@ -203,6 +203,9 @@ class ApplyCommandTest {
         Files.writeString(folder.resolve("shop"), "another-password");
         assertThat(apply(users.replace("receive, ", "") + "quotas: []", asAdmin))
                 .contains("grants.topic:shop.*", "password (hidden) -> (hidden)", "deleted quota shop", "3 changes");
+        Files.writeString(file, "users: [{name: shop}]");
+        tern.fail("apply " + file + " --dry-run --prune --credentials " + login);
+        assertThat(tern.err()).contains("at least one administrator");
         Files.writeString(file, users.replace("${file:shop}", "typed-into-git"));
         tern.misuse("apply " + file);
         assertThat(tern.err()).contains("${env:NAME}").doesNotContain("typed-into-git");
@@ -215,5 +218,13 @@ class ApplyCommandTest {
 
         assertThat(apply(example)).contains("created topic orders");
         assertThat(apply(example)).isEqualTo("nothing to change\n");
+        assertThat(export()).contains("totalPartitions: 6");
+        assertThat(apply(example.replace("totalPartitions: 6", "totalPartitions: 8")))
+                .contains("totalPartitions 6 -> 8");
+        assertThat(apply(example.replace("topic: orders", "topic: ordres"), "--dry-run"))
+                .contains("ordres is not defined");
+        Files.writeString(file, example.replace("Berlin", "Berln"));
+        tern.fail("apply " + file);
+        assertThat(tern.err()).contains("schedule nightly: timeZone");
     }
 }

@@ -354,6 +354,27 @@ class DlqCommandsTest {
     }
 
     @Test
+    void anEditThatWouldBeLostIsRejectedAndARepeatedLineIsSkipped() throws IOException {
+        makeDeadLetters("rekeyed", "g-rekeyed", 1);
+        tern.succeed("dlq export g-rekeyed");
+        String line = tern.out();
+        Path file = folder.resolve("rekeyed.jsonl");
+
+        Files.writeString(file, line.replaceFirst("\"keys\":\"[^\"]*", "\"keys\":\"new"));
+        tern.fail("dlq redrive g-rekeyed --file " + file);
+        assertThat(tern.err()).contains("keys: 'new' (expected: the same in each of keyList, keys");
+
+        Files.writeString(
+                file,
+                line.replaceFirst("\"keyList\":\\[[^]]*", "\"keyList\":[\"new\"")
+                        .repeat(2));
+        tern.succeed("dlq redrive g-rekeyed --file " + file);
+        assertThat(tern.err()).contains("skipped 1 dead letters");
+        tern.succeed("list rekeyed --key new --json");
+        assertThat(tern.jsonLines()).hasSize(1);
+    }
+
+    @Test
     void recreatedDeadLetterTopicHasNoRedriveMarks() {
         makeDeadLetters("again", "g-again", 3);
         tern.succeed("dlq redrive g-again --all --rate 1000");
