@@ -136,23 +136,23 @@ class KubernetesTest {
         server.kubectl("delete pod ternmq-0 " + STOP_TIMEOUT);
     }
 
-    /** Builds the last release's image, and returns its chart. */
-    private static Path releasedChart() throws IOException {
+    /** Builds a release's image, and returns its chart. */
+    private static Path releasedChart(String version, String commit) throws IOException {
         String script = """
                 rm -rf released && mkdir -p released/server/target
-                git -C "$1" archive e82c97455 Dockerfile .dockerignore deploy/helm | tar -xC released
-                cp -a "$("$1/tests/checker/build-released")" released/server/target/dist
+                git -C "$1" archive "$2" Dockerfile .dockerignore deploy/helm | tar -xC released
+                cp -a "$("$1/tests/checker/build-released" "$2")" released/server/target/dist
                 """;
-        Program.start(directory, List.of("bash", "-ec", script, "-", Packages.ROOT.toString()))
+        Program.start(directory, List.of("bash", "-ec", script, "-", Packages.ROOT.toString(), commit))
                 .succeeds();
-        lab.start("image released 0.5.0").succeeds();
+        lab.start("image released " + version).succeeds();
         return directory.resolve("released/deploy/helm/ternmq");
     }
 
     @Test
     @Order(2)
     void aClusterWithoutUsersOrASecretUpgradesAsTheManualSays() throws IOException {
-        Path chart = releasedChart();
+        Path chart = releasedChart("0.5.0", "e82c97455");
         Release release = newRelease("open");
         release.install(chart, CLUSTER + ",keySecret=ternmq");
         release.awaitServers(3);
@@ -174,13 +174,13 @@ class KubernetesTest {
     @Test
     @Order(2)
     void aClusterUpgradesFromTheLastRelease() throws IOException {
-        Path chart = releasedChart();
+        Path chart = releasedChart("0.6.0", "fc9f965f0");
         Release release = newRelease("upgrade");
         release.install(chart, CLUSTER + ",keySecret=ternmq,clusterSecret=ternmq");
         release.awaitServers(3);
         release.setUpAdministrator("create");
 
-        release.underLoad("rolling upgrade from 0.5", () -> {
+        release.underLoad("rolling upgrade from 0.6", () -> {
             release.upgrade("image.tag=new,minReadySeconds=5").succeeds();
             release.awaitServers(3);
         });

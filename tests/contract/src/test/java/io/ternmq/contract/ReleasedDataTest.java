@@ -43,7 +43,7 @@ class ReleasedDataTest {
 
     /** The soak opens their data. CI opens that of the oldest release, and of every release that is not listed. */
     private static final List<String> INTERMEDIATE =
-            List.of("d2330f2a", "172e93246", "46f16c1f5", "736af1fd0", "084f3c196");
+            List.of("d2330f2a", "172e93246", "46f16c1f5", "736af1fd0", "084f3c196", "e82c97455");
 
     /** Fields whose value depends on when the test runs. They only have to be present. */
     private static final Set<String> TIME_DEPENDENT =

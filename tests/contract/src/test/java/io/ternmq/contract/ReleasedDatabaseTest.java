@@ -48,6 +48,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReleasedDatabaseTest {
     private static final Path DUMPS = ReleasedServer.FIXTURES.resolve("databases");
 
+    /** The soak opens their dumps, which have the schema of the last release. */
+    private static final List<String> INTERMEDIATE = List.of("e82c97455");
+
     @ParameterizedTest
     @MethodSource("dumps")
     void opensWhole(String dump, @TempDir Path directory) throws Exception {
@@ -64,6 +67,13 @@ class ReleasedDatabaseTest {
         if (version >= 3) {
             assertOutboxIsRelayed(url, version, directory);
         }
+    }
+
+    @Tag("soak")
+    @ParameterizedTest
+    @MethodSource("intermediateDumps")
+    void anIntermediateReleaseOpensWhole(String dump, @TempDir Path directory) throws Exception {
+        opensWhole(dump, directory);
     }
 
     /** MySQL commits each statement of a migration, so a crash leaves the first ones done. */
@@ -111,8 +121,19 @@ class ReleasedDatabaseTest {
     }
 
     static List<String> dumps() throws IOException {
+        return listDumps(false);
+    }
+
+    static List<String> intermediateDumps() throws IOException {
+        return listDumps(true);
+    }
+
+    private static List<String> listDumps(boolean intermediate) throws IOException {
         try (Stream<Path> files = Files.list(DUMPS)) {
-            return files.map(file -> file.getFileName().toString()).sorted().toList();
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> INTERMEDIATE.stream().anyMatch(name::contains) == intermediate)
+                    .sorted()
+                    .toList();
         }
     }
 

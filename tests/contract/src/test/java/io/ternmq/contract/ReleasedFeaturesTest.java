@@ -44,6 +44,7 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -55,6 +56,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class ReleasedFeaturesTest {
     private static final Path FIXTURES = ReleasedServer.FIXTURES.resolve("features");
+
+    /** The soak opens their data. CI opens that of every release that is not listed. */
+    private static final List<String> INTERMEDIATE = List.of("46f16c1f5", "736af1fd0", "084f3c196", "e82c97455");
 
     /** Fixed, because a cluster's data directories contain them. */
     private static final List<Integer> PORTS = List.of(14_711, 14_751, 14_791);
@@ -140,6 +144,33 @@ class ReleasedFeaturesTest {
         upgrade(features, () -> TernServer.start(settings("2", 0))).close();
     }
 
+    @Tag("soak")
+    @ParameterizedTest
+    @MethodSource
+    void intermediateReleases(String name) throws Throwable {
+        List<ThrowingConsumer<String>> tests = switch (name.substring(name.indexOf('-') + 1)) {
+            case "server" -> List.of(this::servers);
+            case "cluster" -> List.of(this::clusters);
+            case "encrypted" -> List.of(this::encryptedBackups);
+            default ->
+                List.of(
+                        this::aPromotedStandbyServesAndItsFormerSiteStaysFenced,
+                        this::roundsAreRestored,
+                        this::aStandbyCanBePromoted);
+        };
+        Path parent = directory;
+        for (ThrowingConsumer<String> test : tests) {
+            directory = Files.createTempDirectory(parent, name);
+            test.accept(name);
+        }
+    }
+
+    static List<String> intermediateReleases() throws IOException {
+        return allFixtures().stream()
+                .filter(ReleasedFeaturesTest::isIntermediate)
+                .toList();
+    }
+
     static List<String> servers() throws IOException {
         return fixtures("server");
     }
@@ -157,21 +188,30 @@ class ReleasedFeaturesTest {
     }
 
     private static List<String> fixtures(String shape) throws IOException {
+        return allFixtures().stream()
+                .filter(name -> name.endsWith(shape) && !isIntermediate(name))
+                .toList();
+    }
+
+    private static boolean isIntermediate(String name) {
+        return INTERMEDIATE.stream().anyMatch(name::startsWith);
+    }
+
+    private static List<String> allFixtures() throws IOException {
         try (Stream<Path> files = Files.list(FIXTURES)) {
             return files.map(file -> file.getFileName().toString().replace(".tar.xz", ""))
-                    .filter(name -> name.endsWith(shape))
                     .sorted()
                     .toList();
         }
     }
 
     /** Returns the servers after their second start. */
-    private static AutoCloseable upgrade(ReleasedFeatures features, Callable<AutoCloseable> start) throws Exception {
+    private AutoCloseable upgrade(ReleasedFeatures features, Callable<AutoCloseable> start) throws Exception {
         AutoCloseable first = start.call();
         try (first;
                 TernMQ mq = features.open()) {
             features.assertUnchanged();
-            assertThat(mq.admin().finalizeUpgrade()).isTrue();
+            assertThat(mq.admin().finalizeUpgrade()).isEqualTo(number("level") < FeatureLevel.NEWEST.number());
             features.assertUnchanged();
         }
         AutoCloseable servers = start.call();

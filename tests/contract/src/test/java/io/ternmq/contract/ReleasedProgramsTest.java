@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The programs of 0.5's manual, compiled against its jars, print the documented output on today's jars. */
+/** The programs of 0.6's manual, compiled against its jars, print the documented output on today's jars. */
 @Tag("slow")
 class ReleasedProgramsTest {
-    private static final String COMMIT = "e82c97455";
+    private static final String COMMIT = "fc9f965f0";
 
     private static final List<String> PAGES = List.of(
             "README.md",

@@ -76,7 +76,7 @@ class NodeSecretUpgradeTest {
     }
 
     private static List<String> released() throws IOException {
-        String home = LastRelease.directory().toString();
+        String home = LastRelease.oldestSupportedDirectory().toString();
         return List.of("env", "TERN_CACHE=/dev/null", "TERN_JAVA_OPTS=-XX:TieredStopAtLevel=1", home + "/bin/tern");
     }
 

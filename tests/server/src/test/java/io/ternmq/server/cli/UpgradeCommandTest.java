@@ -112,9 +112,10 @@ class UpgradeCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("soak")
     void aClusterBelowLevelSixMustStopAndFinalizingNeedsEveryNode() throws Exception {
-        List<String> released = ChildJvm.command("256m", LastRelease.directory() + "/lib/*", Main.class.getName());
+        List<String> released =
+                ChildJvm.command("256m", LastRelease.oldestSupportedDirectory() + "/lib/*", Main.class.getName());
         List<Integer> ports = NodePorts.find(3);
         List<TestNode> nodes = new ArrayList<>();
         try {

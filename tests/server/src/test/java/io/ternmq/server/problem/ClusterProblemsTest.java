@@ -216,7 +216,7 @@ class ClusterProblemsTest {
     void aLeaderOfTheReleasedVersionIsReported() throws Exception {
         start(0, tern(), "feature.level=6");
         start(1, tern(), "feature.level=6");
-        start(2, ChildJvm.command("256m", LastRelease.directory() + "/lib/*", Main.class.getName()));
+        start(2, ChildJvm.command("256m", LastRelease.oldestSupportedDirectory() + "/lib/*", Main.class.getName()));
         awaitLeader(2);
         views(0).awaitBeginOverHttp(MIXED_VERSIONS); // the leader itself serves the broker port
         assertThat(views(0).http().text("GET", "problems", "")).doesNotContain("task-failed");
