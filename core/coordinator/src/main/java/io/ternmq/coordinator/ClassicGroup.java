@@ -43,7 +43,7 @@ final class ClassicGroup implements GroupMachine, ClassicRequests {
     private String leader;
     private long phaseDeadlineMs = NO_DEADLINE;
     private long initialDelayMs;
-    private boolean isPaused;
+    private boolean withholds;
 
     /** Whether the members have got no partitions, instead of those that their leader has assigned. */
     private boolean isWithheld;
@@ -115,8 +115,8 @@ final class ClassicGroup implements GroupMachine, ClassicRequests {
     }
 
     @Override
-    public void setPaused(boolean paused, long nowMs) {
-        isPaused = paused;
+    public void setWithholding(boolean newWithholds, long nowMs) {
+        withholds = newWithholds;
         if (phase == Phase.STABLE && isWithheld != mustWithhold()) {
             rebalance(nowMs);
         }
@@ -124,7 +124,7 @@ final class ClassicGroup implements GroupMachine, ClassicRequests {
 
     /** Members such as those of Kafka Streams depend on their own assignor. They keep their partitions. */
     private boolean mustWithhold() {
-        return isPaused
+        return withholds
                 && sessions.values().stream()
                         .allMatch(session -> GroupConversion.isPlainConsumer(protocolType, session.member));
     }

@@ -57,13 +57,14 @@ public final class Coordinator implements AutoCloseable {
     private final AssignableTopics topics;
     private final TopicMatcher matcher;
     private final GroupExpiry expiry;
+    private final PausedGroups pauses;
     private final long initialDelayMs;
     private final Map<String, Long> deadlines = new ConcurrentHashMap<>();
     private final Set<Pending<?>> pending = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isTickScheduled = new AtomicBoolean();
     private volatile boolean isClosed;
 
-    /** Its queue has at most one task for each name in {@link #assigning}. */
+    /** Its queue has at most one task for each name in {@link #assigning}, and one for each paused group. */
     private final ThreadPoolExecutor assignorThread = new ThreadPoolExecutor(
             0,
             1,
@@ -92,6 +93,7 @@ public final class Coordinator implements AutoCloseable {
         this.broker = shard.broker();
         this.rules = new ConsumerRules(broker, shard.identity().creation(), true);
         this.expiry = new GroupExpiry(shard, retentionMs);
+        this.pauses = new PausedGroups(shard, assignorThread, group -> runQuietly(group, (_, _, _) -> {}));
         expiry.start();
     }
 
@@ -295,7 +297,7 @@ public final class Coordinator implements AutoCloseable {
                 assigning.remove(name);
             }
             try {
-                group.followPause(decision);
+                group.setWithholding(pauses.withholds(name, decision.nowMs()), decision.nowMs());
                 apply(group, decision.nowMs());
                 int handedOutMax = handOut(group, decision.nowMs());
                 if (!group.machine().members().isEmpty()) {
@@ -316,6 +318,7 @@ public final class Coordinator implements AutoCloseable {
             if (group.machine().size() == 0) {
                 discard("the group is empty");
                 deadlines.remove(name);
+                pauses.forget(name);
             } else {
                 deadlines.put(name, group.machine().deadlineMs());
                 scheduleTick();

@@ -23,8 +23,8 @@ sealed interface GroupMachine permits ClassicGroup, IncrementalGroup {
     /** Removes the members that have missed a deadline. */
     void expire(long nowMs);
 
-    /** Takes all partitions from the members while the group is paused, so that they stop fetching. */
-    void setPaused(boolean isPaused, long nowMs);
+    /** Takes all partitions from the members, so that they stop fetching; see {@link PausedGroups}. */
+    void setWithholding(boolean withholds, long nowMs);
 
     /** Removes the members, and returns the outcome for each. */
     List<GroupError> leave(List<GroupRequest.MemberRef> leaving, long nowMs);

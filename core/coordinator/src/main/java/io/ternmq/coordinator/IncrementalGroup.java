@@ -51,7 +51,7 @@ final class IncrementalGroup implements GroupMachine {
     private int epoch;
     private String assignor;
     private long topicsVersion = UNKNOWN_VERSION;
-    private boolean isPaused;
+    private boolean withholds;
 
     // The version of the assignment that the changes so far call for, and of the one that the members have.
     private long dueVersion;
@@ -336,9 +336,9 @@ final class IncrementalGroup implements GroupMachine {
     }
 
     @Override
-    public void setPaused(boolean paused, long nowMs) {
-        if (paused != isPaused) {
-            isPaused = paused;
+    public void setWithholding(boolean newWithholds, long nowMs) {
+        if (newWithholds != withholds) {
+            withholds = newWithholds;
             outdateAssignment();
         }
     }
@@ -375,7 +375,7 @@ final class IncrementalGroup implements GroupMachine {
         for (Session session : sessions.values()) {
             IncrementalMember member = session.member;
             Set<AssignedPartition> target =
-                    isPaused ? Set.of() : result.targets().getOrDefault(AssignmentTask.placeOf(member), Set.of());
+                    withholds ? Set.of() : result.targets().getOrDefault(AssignmentTask.placeOf(member), Set.of());
             if (!member.target().equals(target)) {
                 session.member = member.withTarget(target);
                 hasChanged = true;

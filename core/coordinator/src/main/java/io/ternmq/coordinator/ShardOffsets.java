@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The requests for a group's offsets in one shard. */
@@ -211,6 +212,32 @@ sealed interface ShardOffsets {
                 }
             }
             return found;
+        }
+
+        @Override
+        public boolean isIdempotent() {
+            return true;
+        }
+    }
+
+    /** Asks whether a consumer could resume at an offset of the group in each of the topics' partitions in the shard. */
+    record HasEveryOffset(String group, List<String> topics) implements ShardOffsets, ShardRequest<Boolean> {
+        @Override
+        public void execute(LocalShard shard, Client client, Callback<Boolean> callback) {
+            client.principal().requireOperator();
+            client.submit(
+                    StateCommand.read(
+                            new LoopCallback<>(client, callback),
+                            decision -> topics.stream().allMatch(topic -> hasOffsets(decision, topic))),
+                    callback);
+        }
+
+        private boolean hasOffsets(Decision decision, String name) {
+            Topic topic = decision.state().topics().get(name);
+            return topic == null
+                    || IntStream.range(0, topic.queueCount())
+                            .allMatch(queue -> decision.progress().get(group, name, queue)
+                                    >= decision.minOffset(topic.queueNo(queue)));
         }
 
         @Override

@@ -9,7 +9,6 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateTable;
-import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.command.Decision;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,7 +42,7 @@ final class StoredGroup {
     private long rowBytes;
     private GroupMachine machine;
     private boolean exists;
-    private boolean isPaused;
+    private boolean withholds;
     private boolean isRequested;
     private boolean hasUnstoredTargets;
 
@@ -81,10 +80,9 @@ final class StoredGroup {
         return Objects.equals(groupRow, decision.state().table().get(CoordinatedMembers.GROUP_STATE.key(name)));
     }
 
-    void followPause(Decision decision) {
-        GroupConfig config = decision.state().groups().get(name);
-        isPaused = config != null && config.isPaused(decision.nowMs());
-        machine.setPaused(isPaused, decision.nowMs());
+    void setWithholding(boolean newWithholds, long nowMs) {
+        withholds = newWithholds;
+        machine.setWithholding(withholds, nowMs);
     }
 
     /** Notes that a client which is no member commits or tries to join. */
@@ -114,7 +112,7 @@ final class StoredGroup {
         requireCreated();
         if (machine instanceof IncrementalGroup && machine.size() == 0) {
             machine = new ClassicGroup(machine.state(), List.of(), nowMs);
-            machine.setPaused(isPaused, nowMs);
+            machine.setWithholding(withholds, nowMs);
         }
         if (machine instanceof ClassicGroup classic) {
             classic.setInitialDelay(initialDelayMs);
@@ -140,7 +138,7 @@ final class StoredGroup {
                     "the group '" + name + "' has members with group.protocol="
                             + machine.state().type().label() + "; stop them first: " + obstacle.getMessage());
         }
-        converted.setPaused(isPaused, nowMs);
+        converted.setWithholding(withholds, nowMs);
         String memberId = join.apply(converted);
         classic.abort(GroupException.rebalancing());
         machine = converted;

@@ -580,6 +580,24 @@ class LeaseTest {
         assertThat(taken(8)).hasSize(1);
     }
 
+    @Test
+    void aLateGroupThatBeginsDuringItsPauseGetsTheMessagesOfThatPause() {
+        send(3);
+        shard.shard().leases().setRecencyTest(position -> false);
+        Consuming paused = Consuming.of(shard, audit(false), "orders");
+        paused.fromLatest = true;
+        assertThat(paused.take(8)).isEmpty();
+        sendOrdered("a1", "b1");
+
+        Consuming.of(shard, audit(true), "orders");
+
+        assertThat(Consuming.bodies(paused.take(8))).containsExactly("m2", "a1", "b1");
+    }
+
+    private static GroupConfig audit(boolean isConsuming) {
+        return new GroupConfig("audit", isConsuming, true, false, 1, 2, true, Map.of(), RetryPolicy.CLASSIC);
+    }
+
     private void sendOrdered(String... bodies) {
         for (String body : bodies) { // its key is its first letter
             shard.send("orders", 0, body, Map.of(PropertyNames.SHARDING_KEY, body.substring(0, 1)));

@@ -28,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.mqtt.WireClient.Packet;
 import io.ternmq.mqtt.WireClient.Props;
+import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.state.RetentionHold;
 import java.io.IOException;
@@ -37,6 +38,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -783,6 +785,25 @@ class MqttConformanceTest {
         bridge.store(QOS_1 | RETAIN, "$SYS" + state, "1").store(QOS_1, id + state, "ordinary");
         assertThat(exact.take().payload()).isEqualTo("1");
         assertThat(wildcard.take().payload()).isEqualTo("ordinary");
+    }
+
+    @Test
+    void aPausedSharedSubscriptionGetsTheMessagesOfItsPauseAfterwards() throws IOException {
+        WireClient publisher = scene.client(5).store(QOS_1, topic, "before");
+        Set<GroupConfig> others = Set.copyOf(scene.server.broker().catalog().groups());
+        WireClient member = scene.client(5).subscribed("$share/g/" + topic, 0);
+        GroupConfig group = scene.server.broker().catalog().groups().stream()
+                .filter(each -> !others.contains(each))
+                .findAny()
+                .orElseThrow();
+        var paused = new GroupConfig(group.name(), false, true, false, 1, 2, true, Map.of(), group.retryPolicy());
+        scene.server.<GroupConfig>commit(outcome -> StateCommands.putGroup(paused, outcome));
+        publisher.store(QOS_1, topic, "1").store(QOS_1, topic, "2");
+        member.ping();
+
+        scene.server.<GroupConfig>commit(outcome -> StateCommands.putGroup(group, outcome));
+
+        assertThat(List.of(member.take().payload(), member.take().payload())).containsExactlyInAnyOrder("1", "2");
     }
 
     @Test

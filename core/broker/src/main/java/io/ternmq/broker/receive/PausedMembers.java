@@ -13,8 +13,9 @@ import java.util.Set;
 
 /**
  * Recognizes the fetches of paused groups' Kafka consumers. A fetch names no group, so it counts as a member's if host,
- * client id and partition match, and its user may receive in the group. Another consumer can match too, but only until
- * the coordinator has taken the member's partitions away. Thread-safe.
+ * client id and partition match, and its user may receive in the group. Another consumer can match too. If that one
+ * is a member of a running group, the coordinator takes the paused member's partitions away when it safely can.
+ * Thread-safe.
  */
 public final class PausedMembers {
     private final Broker broker;
@@ -22,7 +23,7 @@ public final class PausedMembers {
 
     private record Origin(String host, String clientId) {
         static Origin of(String address, String clientId) {
-            return new Origin(address.substring(0, address.lastIndexOf(':') + 1), clientId);
+            return new Origin(CoordinatedMember.hostOf(address), clientId);
         }
     }
 

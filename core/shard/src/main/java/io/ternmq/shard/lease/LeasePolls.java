@@ -165,6 +165,7 @@ final class LeasePolls {
                 topics.getOrAdd(wait.request().group(), wait.request().topic());
         topic.onRequest(decision.nowMs());
         if (isPaused(topic, decision)) {
+            selector.start(wait.request(), topic, decision);
             if (wait.mayWait(decision.nowMs())) {
                 topic.scheduleRecheck(decision.nowMs()); // a pause can end without a record
                 wait.searched(true);

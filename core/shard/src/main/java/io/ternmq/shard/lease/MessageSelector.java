@@ -111,6 +111,11 @@ final class MessageSelector {
         return id == null ? null : new Attempt(topic.group(), topic.name(), id);
     }
 
+    /** Gives a new group its offsets. Otherwise one that starts at the latest message would skip those of a pause. */
+    void start(LeasePoll.Request request, TopicLeases topic, Decision decision) {
+        var _ = queues(topic, 0, request, decision);
+    }
+
     /** Returns whether any message is deliverable, ignoring tags. */
     boolean hasDeliverable(AwaitLeasable command, TopicLeases topic, Decision decision) {
         LeasePoll.Request request = command.request();

@@ -25,6 +25,7 @@ final class GroupConsumer implements AutoCloseable {
     private final CompletableFuture<Void> loop;
     private volatile boolean isClosed;
     private volatile int generation;
+    private volatile int positionCount;
 
     /** @param settings as {@code key=value}; they name the group and the protocol */
     GroupConsumer(
@@ -60,9 +61,20 @@ final class GroupConsumer implements AutoCloseable {
                 for (ConsumerRecord<byte[], byte[]> record : records) {
                     values.add(new String(record.value(), StandardCharsets.UTF_8));
                 }
+                positionCount = countPositions(consumer);
                 generation = consumer.groupMetadata().generationId();
             }
         }
+    }
+
+    private static int countPositions(KafkaConsumer<?, ?> consumer) {
+        return (int) consumer.assignment().stream()
+                .filter(partition -> consumer.currentLag(partition).isPresent())
+                .count();
+    }
+
+    boolean hasPositions(int count) {
+        return positionCount == count;
     }
 
     /** Throws if polling has failed. */

@@ -250,6 +250,35 @@ class KafkaGroupsTest {
         }
     }
 
+    /** The member starts at the end and never commits, so it would skip the messages of the pause after a rebalance. */
+    @ParameterizedTest
+    @CsvSource({"EAGER, other", "UNIFORM, other", "COOPERATIVE, same"})
+    void aPauseMovesNoPosition(Protocol protocol, String otherClientId) throws Exception {
+        Installation at = withTopic(2);
+        String[] settings =
+                protocol.settings(group, "client.id=same", "auto.offset.reset=latest", "enable.auto.commit=false");
+        try (var member = GroupConsumer.of(at.setup, topic, settings);
+                var other = GroupConsumer.of(
+                        at.setup, topic, Protocol.EAGER.settings(group + "-other", "client.id=" + otherClientId))) {
+            await().until(() -> member.hasPositions(PARTITIONS) && other.hasPositions(PARTITIONS));
+
+            at.mq.admin().pauseGroup(group);
+            List<String> sent = send(at.setup, 0, 8);
+
+            await().during(Duration.ofMillis(1_200))
+                    .until(() -> member.values.isEmpty()
+                            && at.describe(group).members().stream()
+                                    .allMatch(each -> each.targetAssignment()
+                                                    .orElse(each.assignment())
+                                                    .topicPartitions()
+                                                    .size()
+                                            == PARTITIONS));
+            at.mq.admin().resumeGroup(group);
+            await().untilAsserted(() -> assertThat(member.values).containsExactlyInAnyOrderElementsOf(sent));
+            assertThat(member.revocations).hasValue(0);
+        }
+    }
+
     @Test
     void aPausedMemberGetsNothingBeforeItsNextHeartbeat() throws Exception {
         Installation at = withTopic(2);

@@ -135,6 +135,31 @@ class KafkaShareGroupTest {
         return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
     }
 
+    @Test
+    void aGroupThatStartsAtTheEndDuringItsPauseGetsTheMessagesOfThatPause() throws Exception {
+        create(admin, "paused", 2, "share.auto.offset.reset=latest");
+        send(server, "paused", numbers("before", 2));
+        try (TernMQ mq = TernMQ.open(server.url())) {
+            mq.admin().pauseGroup("paused");
+            try (var consumer = consumer(server, "paused")) {
+                until(() -> {
+                    assertThat(consumer.poll(POLL)).isEmpty();
+                    return lags(admin, "paused").size() == 2;
+                });
+                send(server, "paused", numbers("during", 4));
+                assertThat(consumer.poll(POLL)).isEmpty();
+
+                mq.admin().resumeGroup("paused");
+
+                List<String> values = new ArrayList<>();
+                while (values.size() < 4) {
+                    next(consumer).forEach(record -> values.add(record.value()));
+                }
+                assertThat(values).containsExactlyInAnyOrderElementsOf(numbers("during", 4));
+            }
+        }
+    }
+
     private static Map<TopicPartition, Long> lags(Admin of, String group) throws Exception {
         Map<TopicPartition, Long> lags = new HashMap<>();
         of.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
