@@ -270,9 +270,9 @@ final class ShardLoop {
     }
 
     private void evictExcessLeases() {
-        boolean hasMoved = false;
-        while (!unwritten && leases.evictExcess(hasMoved, executor)) {
-            hasMoved = true;
+        boolean hasEvicted = false;
+        while (!unwritten && leases.evictExcess(hasEvicted, executor)) {
+            hasEvicted = true;
             commit();
             batch.clear(nowMs);
         }

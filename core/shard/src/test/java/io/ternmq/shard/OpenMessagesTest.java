@@ -12,10 +12,13 @@ import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.lease.AcquireLeases;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What messages cost that consumers have taken and not acknowledged: heap up to a limit, records, and the disk when they wait for long. */
 class OpenMessagesTest {
@@ -114,7 +117,7 @@ class OpenMessagesTest {
 
         shard.advance(1_000);
         shard.restart();
-        assertThat(openCount()).as("none moved to a retry topic").isEqualTo(1_024 + 32);
+        assertThat(openCount()).as("none forgotten").isEqualTo(1_024 + 32);
     }
 
     @Test
@@ -233,6 +236,67 @@ class OpenMessagesTest {
         assertThat(Consuming.bodies(billing.take(8))).contains(slow.get(0).body());
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1_500})
+    void aLowerLimitLetsNoMessagePassAnEarlierOneOfItsKey(int keyCount) {
+        billing.ordered = true;
+        Map<String, List<String>> sent = new HashMap<>();
+        for (int i = 0; i < 4_500; i++) {
+            String key = "k" + i % keyCount;
+            shard.send("orders", 0, key + " " + i, keyCount == 1 ? Map.of() : Map.of(PropertyNames.SHARDING_KEY, key));
+            sent.computeIfAbsent(key, _ -> new ArrayList<>()).add(key + " " + i);
+            shard.work();
+        }
+        billing.perKeyMax = keyCount == 1 ? 2_000 : 1;
+        takeAll(billing, HOUR_MS);
+        billing.take(new AcquireLeases.Options(2_000, 1 << 20, HOUR_MS));
+        shard.advance(1_000);
+        assertThat(openCount()).isGreaterThan(1_100);
+
+        shard.withOpenMessagesMax(1_024);
+
+        assertThat(openCount()).isLessThanOrEqualTo(1_024);
+        Map<String, List<String>> handled = new HashMap<>();
+        for (int round = 0; round < 2; round++) {
+            for (List<Held> some = billing.take(100); !some.isEmpty(); some = billing.take(100)) {
+                billing.acknowledge(some);
+                Consuming.bodies(some)
+                        .forEach(body -> handled.computeIfAbsent(body.split(" ", 2)[0], _ -> new ArrayList<>())
+                                .add(body));
+            }
+            shard.advance(HOUR_MS + 1_000);
+        }
+        assertThat(handled).isEqualTo(sent);
+    }
+
+    /** Only the second attempt of the last message is recorded, and the leases before it no longer fit. */
+    @Test
+    void aCrashWithLessRoomRestoresNoLeaseAheadOfItsTurn() {
+        billing.ordered = true;
+        for (int i = 0; i < 800; i++) {
+            shard.send("orders", 0, "m" + i, Map.of(PropertyNames.SHARDING_KEY, i < 700 ? "k" + i : "last"));
+            shard.work();
+        }
+        billing.perKeyMax = 1;
+        for (int i = 0; i < 750; i++) {
+            billing.acknowledge(billing.take(1));
+        }
+        billing.tryAgain(billing.take(1).get(0), 1, 0);
+        shard.advance(100);
+        assertThat(Consuming.bodies(billing.take(1))).containsExactly("m750");
+
+        disk.crash();
+        shard.reopenAfterCrash(1_024);
+        shard.advance(HIDDEN_MS_MAX);
+
+        List<Long> offsets = new ArrayList<>();
+        for (List<Held> some = billing.take(100); !some.isEmpty(); some = billing.take(100)) {
+            billing.acknowledge(some);
+            some.stream().map(Held::offset).filter(offset -> offset >= 700).forEach(offsets::add);
+        }
+        assertThat(offsets).isSorted().doesNotHaveDuplicates().contains(750L, 799L);
+    }
+
     @Test
     void aLogWithMoreOpenMessagesThanFitOpensAndLosesNone() {
         send(3_000);
@@ -243,7 +307,6 @@ class OpenMessagesTest {
 
         shard.withOpenMessagesMax(1_024);
         assertThat(openCount()).isLessThanOrEqualTo(512);
-        assertThat(billing.take(8)).isEmpty();
         shard.advance(HOUR_MS);
         List<String> again = new ArrayList<>();
         for (List<Held> some = billing.take(100); !some.isEmpty(); some = billing.take(100)) {

@@ -223,6 +223,11 @@ final class ShardFixture implements AutoCloseable {
     }
 
     /** Restarts the shard with this limit on in-flight messages. */
+    void reopenAfterCrash(int newOpenMessagesMax) {
+        openMessagesMax = newOpenMessagesMax;
+        reopenAfterCrash();
+    }
+
     ShardFixture withOpenMessagesMax(int countMax) {
         openMessagesMax = countMax;
         restart();

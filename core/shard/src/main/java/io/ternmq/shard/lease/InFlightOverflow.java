@@ -1,8 +1,5 @@
 package io.ternmq.shard.lease;
 
-import io.ternmq.log.CommitLog;
-import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
@@ -12,99 +9,58 @@ import io.ternmq.shard.record.LeasesChanged;
 import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.record.QueueLeaseState;
 import io.ternmq.shard.state.ShardState;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * At recovery, moves excess in-flight messages to their groups' retry topics before they are loaded onto the heap.
- * There can be too many if the heap is smaller than before, or if a version without the limit wrote the log. Shard
- * thread only.
+ * At recovery, forgets excess leases before they are loaded onto the heap. There can be too many if the heap or the limit
+ * is smaller than before, or if a version without the limit wrote the log.
+ *
+ * <p>A queue loses its last leases, and is read again from the first of those. That repeats the messages which were
+ * acknowledged behind it. Moving single messages to the retry topic would not, but it would let later ones pass them, and
+ * the log does not say whether their consumers need the order. Shard thread only.
  */
 final class InFlightOverflow {
-    /** Limits per command. */
+    /** The most leases that one command forgets. */
     private static final int COUNT_MAX = 1_024;
 
-    private static final long BYTES_MAX = 1024 * 1024;
-
     private final ShardState state;
-    private final RetryCopier copier;
     private final InFlightLimit limit;
 
-    InFlightOverflow(CommitLog log, ShardState state, InFlightLimit limit) {
+    InFlightOverflow(ShardState state, InFlightLimit limit) {
         this.state = state;
-        this.copier = new RetryCopier(log, state);
         this.limit = limit;
     }
 
-    /** Submits a command that moves some messages if the limit is exceeded, and returns whether any were moved. */
-    boolean moveSome(boolean isBegun, Consumer<Command> executor) {
+    /** Submits a command that forgets some leases if the limit is exceeded, and returns whether it has. */
+    boolean forgetSome(boolean isBegun, Consumer<Command> executor) {
         long countMax = isBegun ? limit.countMax() / 2 : limit.countMaxWithReserve();
         if (state.leases().inFlightCount() <= countMax) {
             return false;
         }
-        boolean[] moved = {false};
-        executor.accept(new InternalCommand(decision -> moved[0] = moveSome(decision)));
-        return moved[0];
+        boolean[] hasForgotten = {false};
+        executor.accept(new InternalCommand(decision -> hasForgotten[0] = forgetSome(decision)));
+        return hasForgotten[0];
     }
 
-    private boolean moveSome(Decision decision) {
-        QueueLeaseState queue = state.leases().largest(this::isUnordered);
-        Topic topic = queue == null ? null : state.topics().get(queue.topic());
-        if (queue == null || topic == null || !topic.hasQueue(queue.queueId())) {
+    private boolean forgetSome(Decision decision) {
+        QueueLeaseState queue = state.leases().largest();
+        if (queue == null || !decision.hasSpace(2L * Decision.RECORDS_BYTES + (long) Long.BYTES * COUNT_MAX)) {
             return false;
         }
-        GroupConfig group = state.groups().get(queue.group());
-        Set<Long> closed = new LinkedHashSet<>();
-        long bytesMax = copier.copiedBytes() + BYTES_MAX;
-        for (InFlightMessage message : queue.open()) {
-            if (closed.size() >= COUNT_MAX || copier.copiedBytes() >= bytesMax) {
-                break;
-            }
-            long visibleMs = message.isHeld() ? message.heldUntilMs() : message.visibleMs();
-            long delayMs = (visibleMs == 0 ? decision.nowMs() + queue.invisibleMs() : visibleMs) - decision.nowMs();
-            RetryCopier.Failed failed =
-                    new RetryCopier.Failed(topic.queueNo(queue.queueId()), message.offset(), message.attempts(), "");
-            RetryCopier.Result result = group == null
-                    ? RetryCopier.Result.GONE
-                    : copier.retry(failed, group, message.attempts(), delayMs, decision);
-            if (result == RetryCopier.Result.NO_ROOM) {
-                break;
-            }
-            if (result != RetryCopier.Result.TOO_LARGE) {
-                closed.add(message.offset());
-            }
+        List<Long> offsets = queue.open().stream().map(InFlightMessage::offset).toList();
+        List<Long> forgotten =
+                offsets.subList(Math.max(offsets.size() / 2, offsets.size() - COUNT_MAX), offsets.size());
+        // Negative offsets are outdated entries of parked keys.
+        long nextOffset = forgotten.stream().filter(offset -> offset >= 0).reduce(queue.nextOffset(), Math::min);
+        long floor = offsets.stream().filter(offset -> offset >= 0).reduce(nextOffset, Math::min);
+        if (floor > state.progress().get(queue.group(), queue.topic(), queue.queueId())) {
+            decision.append(new OffsetsCommitted(
+                    List.of(new CommittedOffset(queue.group(), queue.topic(), queue.queueId(), floor))));
         }
-        if (!closed.isEmpty()) {
-            persist(queue, closed, decision);
-        }
-        return !closed.isEmpty();
-    }
-
-    private boolean isUnordered(String group) {
-        GroupConfig config = state.groups().get(group);
-        return config == null || !config.ordered();
-    }
-
-    private static void persist(QueueLeaseState queue, Set<Long> closed, Decision decision) {
-        long floor = queue.open().stream()
-                .mapToLong(InFlightMessage::offset)
-                .filter(offset -> !closed.contains(offset))
-                .findFirst()
-                .orElse(queue.nextOffset());
-        long committed = decision.state().progress().get(queue.group(), queue.topic(), queue.queueId());
-        CommittedOffset offset =
-                new CommittedOffset(queue.group(), queue.topic(), queue.queueId(), Math.max(floor, committed));
-        decision.append(new OffsetsCommitted(List.of(offset)));
-        QueueLeaseState unchanged = new QueueLeaseState(
-                queue.group(),
-                queue.topic(),
-                queue.queueId(),
-                queue.nextOffset(),
-                queue.markOffset(),
-                queue.invisibleMs(),
-                List.of());
-        decision.append(new LeasesChanged(unchanged, List.copyOf(closed)));
+        var rewound = new QueueLeaseState(
+                queue.group(), queue.topic(), queue.queueId(), nextOffset, nextOffset, queue.invisibleMs(), List.of());
+        decision.append(new LeasesChanged(rewound, List.copyOf(forgotten)));
+        return true;
     }
 }

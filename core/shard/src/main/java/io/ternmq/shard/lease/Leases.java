@@ -114,7 +114,7 @@ public final class Leases {
                 new MessageSelector(log, topics, fairGroups, barriers, receiveAttemptCache, discards),
                 limits);
         this.failedMessages = new FailedMessages(log, state);
-        this.overflow = new InFlightOverflow(log, state, inFlight);
+        this.overflow = new InFlightOverflow(state, inFlight);
     }
 
     // ---------------------------------------------------------------- any thread
@@ -481,14 +481,13 @@ public final class Leases {
     // ---------------------------------------------------------------- shard thread
 
     /**
-     * Moves in-flight messages to retry topics if the log lists more of them than fit on the heap. Call before
-     * {@link #begin}.
+     * Forgets leases if the log lists more of them than fit on the heap. Call before {@link #begin}.
      *
-     * @param hasMoved whether a previous call moved any messages
-     * @return whether any messages were moved; if so, commit and call again
+     * @param hasEvicted whether a previous call has forgotten any
+     * @return whether this one has; if so, commit and call again
      */
-    public boolean evictExcess(boolean hasMoved, Consumer<Command> executor) {
-        return overflow.moveSome(hasMoved, executor);
+    public boolean evictExcess(boolean hasEvicted, Consumer<Command> executor) {
+        return overflow.forgetSome(hasEvicted, executor);
     }
 
     /** Restores the persisted state. Call before the first iteration. */

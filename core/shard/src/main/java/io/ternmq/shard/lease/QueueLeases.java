@@ -223,9 +223,22 @@ final class QueueLeases implements LeasedQueue {
             }
             nextOffset++;
         }
+        forgetBeyondNextOffset();
         countUnacknowledged();
         advanceFloor();
         markDirty();
+    }
+
+    /**
+     * Without room for the messages before them, restored leases would be delivered ahead of those. Their messages are
+     * read again in turn.
+     */
+    private void forgetBeyondNextOffset() {
+        for (MessageLease lease : open.all()) {
+            if (lease.offset() >= nextOffset) {
+                var _ = closeOne(lease);
+            }
+        }
     }
 
     private void reopen(InFlightMessage message, boolean isPersisted, long nowMs) {

@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,17 +76,14 @@ public final class LeaseTable {
     }
 
     /**
-     * Among the queues of the matching groups, returns the state of the queue with the most in-flight messages, or
-     * null if no queue has any. Ignores queues with parked keys, whose stored entries are not all messages.
+     * Returns the state of the queue with the most in-flight messages, or null if no queue has any. Ignores queues with
+     * parked keys, whose stored entries are not all messages.
      */
-    public @Nullable QueueLeaseState largest(Predicate<String> ofGroup) {
+    public @Nullable QueueLeaseState largest() {
         QueueLeaseState largest = null;
         int mostCount = 0;
         for (Map<String, Map<Queue, Row>> groups : buckets) {
             for (Map.Entry<String, Map<Queue, Row>> group : groups.entrySet()) {
-                if (!ofGroup.test(group.getKey())) {
-                    continue;
-                }
                 for (Map.Entry<Queue, Row> queue : group.getValue().entrySet()) {
                     if (queue.getValue().open.size() > mostCount
                             && !queue.getValue().open.contains(ParkedLeaseState.HEADER_OFFSET)) {
