@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *     message
  * @param receipt the key of a key-value row to store with the message, so that a repeated publication can be detected;
  *     null for none
+ * @param isDue whether the message is a delayed one, which its topic has accepted earlier
  */
 @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 public record Publication(
@@ -25,4 +26,5 @@ public record Publication(
         boolean retains,
         @Nullable String receipt,
         HostAddress bornHost,
-        long bornMs) {}
+        long bornMs,
+        boolean isDue) {}

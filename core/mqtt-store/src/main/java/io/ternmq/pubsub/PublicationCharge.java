@@ -41,7 +41,8 @@ final class PublicationCharge {
                 sent.retains(),
                 sent.receipt(),
                 sent.bornHost(),
-                sent.bornMs());
+                sent.bornMs(),
+                sent.isDue());
     }
 
     /** Returns a callback that replaces the reservation with the result. */

@@ -57,7 +57,9 @@ final class PublicationSource implements MessageSource {
         return new ProduceRequest(
                 new PublicationSource(catalog, publication, payloads),
                 new SendTarget.QueueOfName(publication.topic(), NEW_TOPIC, publication.name(), key),
-                alongside == AppendRule.NONE ? ALONE : StoreOptions.of(new ServerOrigin(alongside, true)));
+                alongside == AppendRule.NONE && !publication.isDue()
+                        ? ALONE
+                        : StoreOptions.of(new ServerOrigin(alongside, true, publication.isDue())));
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.Partitioner;
+import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import java.util.List;
 import java.util.Map;
@@ -134,6 +135,11 @@ public final class Publisher {
     private static String orderingKey(String name) {
         List<String> levels = name.startsWith(SPARKPLUG) ? TopicFilter.split(name) : List.of();
         return levels.size() < SPARKPLUG_NODE_LEVELS ? name : levels.get(1) + TopicName.SEPARATOR + levels.get(3);
+    }
+
+    public boolean isReadOnly(String name) {
+        Topic topic = context.catalog().topic(name);
+        return topic != null && !Permission.isWritable(topic.config().permission());
     }
 
     /** Auto-creates the topic if needed. Fails if a publication to the topic would be rejected. */

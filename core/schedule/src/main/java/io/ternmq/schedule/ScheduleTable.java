@@ -246,10 +246,10 @@ final class ScheduleTable {
         try {
             send(active, tickMs, nowMs, id, active.progress().sent(tickMs, nowMs, id));
         } catch (AdminException rejection) {
+            // Only a fault of the message is final. Its topic can be reopened, unblocked or created.
             boolean isFinal = switch (rejection.kind()) {
-                case INVALID, FORBIDDEN, NOT_FOUND -> true;
-                case READ_ONLY -> rejection.code().equals("over-quota"); // unlike a full disk
-                case BUSY, UNAVAILABLE -> false;
+                case INVALID -> true;
+                case FORBIDDEN, NOT_FOUND, READ_ONLY, BUSY, UNAVAILABLE -> false;
             };
             if (!isFinal) {
                 throw rejection;

@@ -233,6 +233,23 @@ class ConventionsTest {
     }
 
     @Test
+    void aDelayedMessageIsStoredThoughItsTopicHasBecomeReadOnly() throws IOException {
+        try (var own = new WireScene(files)) {
+            own.client(5)
+                    .store(QOS_1, topic, "creates the topic")
+                    .store(QOS_1, "$delayed/30/" + topic, "plain")
+                    .store(QOS_1 | RETAIN, "$delayed/30/" + topic, "retained");
+            WireClient live = own.client(5).subscribed(topic, 0);
+            own.server.setWritable(id, false);
+
+            own.advance(31);
+            own.client(5).store(QOS_1, "wakes-the-shard", "");
+
+            assertThat(List.of(live.take().payload(), live.take().payload())).containsExactly("plain", "retained");
+        }
+    }
+
+    @Test
     void aDelayedMessageIsRetainedWhenItIsDue() throws IOException {
         scene.client(5)
                 .store(QOS_1 | RETAIN, topic, "old")

@@ -51,6 +51,7 @@ import io.ternmq.shard.Shard;
 import io.ternmq.shard.ShardListener;
 import io.ternmq.shard.ShardLog;
 import io.ternmq.shard.ShardSettings;
+import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
 import io.ternmq.shard.command.AppendCommand;
@@ -344,6 +345,14 @@ final class MqttFixture implements AutoCloseable {
                 })))
                 .isTrue();
         await().atMost(PATIENCE).untilTrue(isCommitted);
+    }
+
+    void setWritable(String name, boolean isWritable) {
+        TopicConfig old = Objects.requireNonNull(broker().catalog().topic(name)).config();
+        int permission = Permission.READ | (isWritable ? Permission.WRITE : 0);
+        this.<Topic>commit(outcome -> StateCommands.putTopic(
+                new TopicConfig(name, old.readQueues(), old.writeQueues(), permission, old.ordered(), old.attributes()),
+                outcome));
     }
 
     /** Has the log delete what it has stored until now. */

@@ -17,6 +17,7 @@ import io.ternmq.mqtt.WireClient.Packet;
 import io.ternmq.mqtt.WireClient.Props;
 import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.protocol.legacy.LegacyKeys;
+import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.protocol.naming.SettingKey;
 import io.ternmq.shard.command.StateCommands;
 import java.io.IOException;
@@ -105,6 +106,25 @@ class StoredWillTest {
                 .isEqualTo("gone");
         until(() -> (row("gone") + row("returns") + row("returns-clean")).isEmpty());
         assertNoWillYet(watcher);
+    }
+
+    @Test
+    void aWillWaitsUntilItsTopicIsWritableAgain() throws IOException {
+        WireClient watcher = scene.client(5).subscribed(topic, 1);
+        assertNoWillYet(watcher);
+        WireClient device = device("patient", 0);
+        scene.server.setWritable(TopicName.of(topic).topic(), false);
+        device.drop();
+        for (int sweep = 0; sweep < 3; sweep++) {
+            scene.advanceAndSweep(3);
+        }
+        assertThat(row("patient")).isNotEmpty();
+
+        scene.server.setWritable(TopicName.of(topic).topic(), true);
+        scene.advanceAndSweep(3);
+
+        assertThat(watcher.take().payload()).isEqualTo("patient");
+        until(() -> row("patient").isEmpty());
     }
 
     @Test

@@ -166,7 +166,9 @@ public final class ProduceService {
                 }
             }
             requireQuota(client, produceRequest);
-            Topic topic = topic(produceRequest.topic());
+            Topic topic = produceRequest.options().origin() instanceof ServerOrigin own && own.isDue()
+                    ? shard.catalog().topic(produceRequest.topic())
+                    : topic(produceRequest.topic());
             if (topic == null || !isForwardable(produceRequest)) {
                 requirePartitions(produceRequest, topic);
             }

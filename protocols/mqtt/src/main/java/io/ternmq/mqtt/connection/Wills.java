@@ -64,7 +64,6 @@ public final class Wills {
     private static final int PER_SWEEP_MAX = 2_000;
 
     private static final long RETRY_MS = 2_000;
-    private static final int ATTEMPTS_MAX = 150;
 
     private final MqttConnections connections;
     private final PubSub pubSub;
@@ -310,20 +309,27 @@ public final class Wills {
         connections.publishing().publish(sender, content, 0, Callback.of(stored -> discard(will), failure -> {
             switch (failure.errorCode().kind()) {
                 case BUSY, READ_ONLY, UNAVAILABLE -> retry(will, failure.detail());
-                default -> drop(will, DiscardReason.UNDELIVERABLE, failure.detail());
+                case FORBIDDEN -> {
+                    if (connections.publishing().isReadOnly(content)) {
+                        retry(will, failure.detail());
+                    } else {
+                        drop(will, DiscardReason.UNDELIVERABLE, failure.detail());
+                    }
+                }
+                case INVALID, NOT_FOUND -> drop(will, DiscardReason.UNDELIVERABLE, failure.detail());
             }
         }));
     }
 
     /**
-     * Schedules another attempt to publish the will. Drops the will instead after too many attempts, or if the client
+     * Schedules another attempt to publish the will. Drops the will instead if the client
      * has reconnected, because the will would contradict the client's later messages.
      */
     private void retry(LastWill will, String problem) {
         will.isPublishing = false;
         if (isClosed) {
             discard(will);
-        } else if (will.attempts >= ATTEMPTS_MAX || !will.waiting.isEmpty()) {
+        } else if (!will.waiting.isEmpty()) {
             drop(will, DiscardReason.UNDELIVERABLE, problem);
         } else {
             schedule(will, pubSub.nowMs() + RETRY_MS);

@@ -173,7 +173,8 @@ final class DelayedRetained {
                         null,
                         Principal.OWNER,
                         stored.getOrDefault(MqttOrigin.USER, ""),
-                        record.bornHost()),
+                        record.bornHost(),
+                        true),
                 PublishContent.restore(stored, record.body()));
     }
 

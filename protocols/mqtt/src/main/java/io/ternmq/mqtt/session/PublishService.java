@@ -61,11 +61,17 @@ public final class PublishService {
      *     reported to the client
      * @param user whose permissions are checked
      * @param userName the user that has published the message; empty on a server without users
+     * @param isDue whether the message is a delayed one, which its topic has accepted earlier
      */
     public record Sender(
-            String clientId, @Nullable MqttSession session, Principal user, String userName, HostAddress address) {
+            String clientId,
+            @Nullable MqttSession session,
+            Principal user,
+            String userName,
+            HostAddress address,
+            boolean isDue) {
         public Sender(String clientId, @Nullable MqttSession session, Principal user, HostAddress address) {
-            this(clientId, session, user, user.name(), address);
+            this(clientId, session, user, user.name(), address, false);
         }
 
         boolean isWill() {
@@ -195,7 +201,8 @@ public final class PublishService {
                 retains,
                 receipt,
                 from.address(),
-                pubSub.nowMs());
+                pubSub.nowMs(),
+                from.isDue());
     }
 
     /** Adds the optional properties that name a message's publisher. */
@@ -207,6 +214,11 @@ public final class PublishService {
         if (fleet.keysByClientId() && MessageKeys.isValid(clientId)) {
             properties.put(PropertyNames.KEYS, MessageKeys.escape(clientId));
         }
+    }
+
+    /** Returns whether an operator has closed the topic that would store the message. */
+    public boolean isReadOnly(PublishContent content) {
+        return pubSub.publisher().isReadOnly(place(content.topic()).topic());
     }
 
     private TopicName place(String name) {

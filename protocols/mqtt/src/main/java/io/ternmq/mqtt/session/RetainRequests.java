@@ -142,7 +142,8 @@ final class RetainRequests {
                     true,
                     null,
                     pubSub.caller().address(),
-                    pubSub.nowMs());
+                    pubSub.nowMs(),
+                    false);
             Callback<Publisher.Published> callback = Callback.of(
                     published -> sessions.retainedMessages()
                             .stored(published.shard(), name, published.retained(), this::onCompleted),

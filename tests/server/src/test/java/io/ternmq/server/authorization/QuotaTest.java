@@ -759,11 +759,11 @@ class QuotaTest {
             assertThat(call(scene, "POST", path + "/run", "").statusCode()).isEqualTo(507);
 
             call(scene, "PUT", path, schedule + "\"every\": \"1s\", \"paused\": false}");
-            await().until(() -> server.admin("GET", path, "").at("/last/error").isTextual());
-            server.admin("POST", path + "/pause", "");
+            await().until(() -> server.admin("GET", path, "").at("/waiting").isTextual());
             assertThat(server.admin("GET", path, "").toString())
                     .contains("quota")
                     .doesNotContain(scene.user.accessKey());
+            server.admin("POST", path + "/pause", "");
             assertThat(scene.take(scene.topic).toString()).contains("xxx").doesNotContain(scene.user.accessKey());
             assertThat(messages(scene)).isEqualTo(2);
 
