@@ -44,6 +44,7 @@ import io.ternmq.engine.ProtocolAdmin;
 import io.ternmq.engine.RawSendResult;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.RecallTarget;
 import io.ternmq.engine.RequestState;
 import io.ternmq.engine.SendListener;
 import io.ternmq.engine.StoredMessage;
@@ -155,7 +156,7 @@ final class ServerEngine implements Engine {
                 serverClock,
                 settings.producerGroup(),
                 timeoutMs));
-        this.recallClient = new RecallClient(routes, settings.producerGroup(), timeoutMs);
+        this.recallClient = new RecallClient(routes, settings.producerGroup(), timeoutMs, clock());
         var pullClient = new PullClient(routes, clock, nanoClock, timeoutMs, settings.zone());
         this.offsetClient = new OffsetClient(routes, timeoutMs);
         this.reads = new ValidatedReads(pullClient, offsetClient, clock);
@@ -317,7 +318,7 @@ final class ServerEngine implements Engine {
 
     @Override
     public void checkRecallHandle(String handle) {
-        RecallClient.check(handle);
+        var _ = RecallTarget.of(handle);
     }
 
     @Override

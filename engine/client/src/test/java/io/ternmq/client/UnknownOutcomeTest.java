@@ -21,6 +21,7 @@ import io.ternmq.client.wire.LocalServer.Answer;
 import io.ternmq.client.wire.TurnedConnections;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.protocol.remoting.ResponseCode;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -80,7 +81,8 @@ class UnknownOutcomeTest {
                 sends.send(PARTITION, message),
                 sends.send(PARTITION, List.of(message, message)),
                 sends.prepare(PARTITION, message, "shop"),
-                new RecallClient(routes, "shop", 5_000).recall("orders", RecallClient.reservedHandle("m", 1)),
+                new RecallClient(routes, "shop", 5_000, InstantSource.system())
+                        .recall("orders", RecallClient.reservedHandle("m", 1)),
                 new OffsetClient(routes, 5_000).commit("billing", Map.of(PARTITION, 1L)));
     }
 }

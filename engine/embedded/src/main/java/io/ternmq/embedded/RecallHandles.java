@@ -1,6 +1,6 @@
 package io.ternmq.embedded;
 
-import io.ternmq.InvalidRequestException;
+import io.ternmq.engine.RecallTarget;
 import io.ternmq.protocol.send.StoredMessages;
 import io.ternmq.shard.timer.RecallHandle;
 import io.ternmq.shard.timer.TimerKey;
@@ -23,12 +23,7 @@ final class RecallHandles {
     }
 
     static TimerKey parse(String topic, String handle) {
-        int space = handle.indexOf(' ');
-        try {
-            return new TimerKey(
-                    topic, handle.substring(space + 1), Long.parseLong(handle.substring(0, Math.max(0, space))));
-        } catch (NumberFormatException e) {
-            throw new InvalidRequestException("handle: '" + handle + "' (expected: a handle from a send receipt)", e);
-        }
+        RecallTarget target = RecallTarget.of(handle);
+        return new TimerKey(topic, target.id(), target.dueMs());
     }
 }

@@ -57,8 +57,29 @@ record JdbcRecalls(
     }
 
     CompletableFuture<RecallResult> recall(String topic, String handle) {
-        return locate(topic, JdbcRecallHandle.parse(handle))
+        return locate(topic, parse(handle))
                 .thenCompose(located -> topics.findCached(topic).thenCompose(cached -> recall(topic, located, 1)));
+    }
+
+    /** Only PostgreSQL's handles name a transaction, so on MySQL such a one is of a copied message. */
+    private JdbcRecallHandle parse(String text) {
+        JdbcRecallHandle handle = JdbcRecallHandle.ofAnyEngine(text);
+        return dialect.isMySql() ? handle.withoutTransaction() : handle;
+    }
+
+    /**
+     * For a handle whose row is not there, returns the one to use instead if the handle is of another database. That is the
+     * copy's handle, or else the same without a transaction that this database has never had.
+     */
+    private CompletableFuture<JdbcRecallHandle> translate(String topic, JdbcRecallHandle handle) {
+        return session.submit("finding message " + handle.id(), connection -> {
+            Optional<JdbcRecallHandle> copy = delayed.locateCopy(connection, topic, handle);
+            boolean isForeign = copy.isEmpty()
+                    && handle.transaction() != 0
+                    && dialect.number(connection, "SELECT 1 WHERE ? > txid_current()", handle.transaction())
+                            .isPresent();
+            return copy.orElse(isForeign ? handle.withoutTransaction() : handle);
+        });
     }
 
     private CompletableFuture<JdbcRecallHandle> locate(String topic, JdbcRecallHandle handle) {
@@ -79,10 +100,18 @@ record JdbcRecalls(
                     }
                     return isVisible ? row : Row.LOCKED;
                 })
-                .thenCompose(row -> switch (row) {
-                    case PRESENT -> CompletableFuture.completedFuture(RecallResult.CANCELLED);
-                    case ABSENT -> outcome(topic, handle);
-                    case LOCKED -> retry(topic, handle, attempt);
+                .thenCompose(row -> {
+                    if (row == Row.PRESENT) {
+                        return CompletableFuture.completedFuture(RecallResult.CANCELLED);
+                    }
+                    var translation =
+                            attempt == 1 ? translate(topic, handle) : CompletableFuture.completedFuture(handle);
+                    return translation.thenCompose(translated -> {
+                        if (!translated.equals(handle)) {
+                            return recall(topic, translated, attempt + 1);
+                        }
+                        return row == Row.ABSENT ? outcome(topic, handle) : retry(topic, handle, attempt);
+                    });
                 });
     }
 
@@ -98,12 +127,20 @@ record JdbcRecalls(
 
     /** Cancels within the transaction of {@code connection}, on the caller's thread. */
     CompletableFuture<RecallResult> recall(Connection connection, String topic, String text) {
-        JdbcRecallHandle handle = Awaiting.get(locate(topic, JdbcRecallHandle.parse(text)));
+        return recall(connection, topic, Awaiting.get(locate(topic, parse(text))), true);
+    }
+
+    private CompletableFuture<RecallResult> recall(
+            Connection connection, String topic, JdbcRecallHandle handle, boolean mayTranslate) {
         try {
             boolean isVisible = isSendVisible(connection, handle);
             Awaiting.get(topics.findCached(topic));
             if (mayExist(handle) && cancel(connection, topic, handle)) {
                 return CompletableFuture.completedFuture(RecallResult.CANCELLED);
+            }
+            JdbcRecallHandle translated = mayTranslate ? Awaiting.get(translate(topic, handle)) : handle;
+            if (!translated.equals(handle)) {
+                return recall(connection, topic, translated, false);
             }
             // Under REPEATABLE READ, PostgreSQL hides a row that was committed after the caller's snapshot.
             if (!isVisible || probe(handle) == Row.PRESENT) {

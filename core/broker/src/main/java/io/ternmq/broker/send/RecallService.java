@@ -10,6 +10,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.timer.DeliveredTimers;
+import io.ternmq.shard.timer.FindCopiedTimer;
 import io.ternmq.shard.timer.MovedTimers;
 import io.ternmq.shard.timer.RecallHandle;
 import io.ternmq.shard.timer.RecallTimer;
@@ -18,6 +19,7 @@ import io.ternmq.shard.timer.TimerKey;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -64,11 +66,26 @@ public final class RecallService {
     /** Like {@link #recall(Client, String, String, Callback)}, for adapters with their own handle format. */
     public void recall(Client client, TimerKey key, Callback<String> callback) {
         client.principal().requireSend(key.topic());
+        recall(client, key, callback, () -> recallCopy(client, key, callback));
+    }
+
+    /** The handle may be from the queue that the message was copied from. */
+    private void recallCopy(Client client, TimerKey key, Callback<String> callback) {
+        Runnable unknown = () -> callback.onRejected(new RejectedException(
+                ErrorCode.UNKNOWN_MESSAGE, "no timed message " + key.uniqueKey() + " is known there"));
+        Callback<Optional<TimerKey>> found = callback.after(
+                copy -> copy.ifPresentOrElse(copied -> recall(client, copied, callback, unknown), unknown));
+        client.submit(
+                new FindCopiedTimer(shard.reader(), shard.queues(), key, new LoopCallback<>(client, found)), callback);
+    }
+
+    private void recall(Client client, TimerKey key, Callback<String> callback, Runnable ifUnknown) {
         RecallTimer command = new RecallTimer(
                 shard.reader(),
                 shard.queues(),
                 key,
-                new LoopCallback<>(client, callback.after(count -> onRecallResult(client, key, count, callback))));
+                new LoopCallback<>(
+                        client, callback.after(count -> onRecallResult(client, key, count, callback, ifUnknown))));
         client.submit(command, callback);
     }
 
@@ -88,7 +105,7 @@ public final class RecallService {
         return handle.key();
     }
 
-    private void onRecallResult(Client client, TimerKey key, int count, Callback<String> callback) {
+    private void onRecallResult(Client client, TimerKey key, int count, Callback<String> callback, Runnable ifUnknown) {
         if (count > 0) {
             cancelCopies(client, key, callback);
             return;
@@ -99,14 +116,9 @@ public final class RecallService {
         boolean submitted = broker.readers()
                 .submit(
                         client.replies(),
-                        scratch -> {
-                            RejectedException reason = wasSentEarly || delivered.contains(moved, scratch)
-                                    ? delivered(key)
-                                    : new RejectedException(
-                                            ErrorCode.UNKNOWN_MESSAGE,
-                                            "no timed message " + key.uniqueKey() + " is known there");
-                            return () -> callback.onRejected(reason);
-                        },
+                        scratch -> wasSentEarly || delivered.contains(moved, scratch)
+                                ? () -> callback.onRejected(delivered(key))
+                                : ifUnknown::run,
                         () -> callback.onUnknown("the log could not be read"));
         if (!submitted) {
             throw RejectedException.busy();

@@ -329,6 +329,11 @@ public final class RouteCache {
         return connection;
     }
 
+    /** Returns whether any route has named the broker. */
+    public boolean knows(String broker) {
+        return brokers.containsKey(broker);
+    }
+
     public ServerConnection connection(HostPort address) {
         return connections.to(address);
     }

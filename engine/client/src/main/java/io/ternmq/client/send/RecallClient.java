@@ -2,9 +2,9 @@ package io.ternmq.client.send;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
 import io.ternmq.RecallResult;
+import io.ternmq.UnavailableException;
 import io.ternmq.UnsupportedException;
 import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.wire.Call;
@@ -12,18 +12,17 @@ import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.Futures;
 import io.ternmq.engine.Outcomes;
+import io.ternmq.engine.RecallTarget;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
+import java.time.InstantSource;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Cancels delayed messages. Thread-safe. */
 public final class RecallClient {
-
-    private static final int HANDLE_FIELDS = 5;
-    private static final int BROKER = 2;
 
     /**
      * The prefix of a recall handle that was issued before a broker was chosen for the message. It is not a Base64
@@ -34,17 +33,38 @@ public final class RecallClient {
     private final RouteCache routeCache;
     private final String producerGroup;
     private final long timeoutMs;
+    private final InstantSource clock;
 
-    public RecallClient(RouteCache routeCache, String producerGroup, long timeoutMs) {
+    public RecallClient(RouteCache routeCache, String producerGroup, long timeoutMs, InstantSource clock) {
         this.routeCache = routeCache;
         this.producerGroup = producerGroup;
         this.timeoutMs = timeoutMs;
+        this.clock = clock;
     }
 
+    /** Asks the broker that the handle names first. A copied message can be in any other. */
     public CompletableFuture<RecallResult> recall(String topic, String handle) {
-        return handle.startsWith(RESERVED)
-                ? recallOnEveryBroker(topic, handle.substring(RESERVED.length()))
-                : recall(topic, broker(handle), handle);
+        RecallTarget target = RecallTarget.of(handle);
+        if (target.broker().isEmpty()) {
+            return recallOnEveryBroker(topic, target);
+        }
+        return routeCache
+                .route(topic)
+                .thenCompose(route -> routeCache.knows(target.broker())
+                        ? recall(topic, target.broker(), handle)
+                                .thenCompose(result -> result == RecallResult.UNKNOWN
+                                        ? recallOnEveryBroker(topic, target)
+                                        : CompletableFuture.completedFuture(result))
+                        : recallOnEveryBroker(topic, target).thenApply(result -> withoutBroker(target, result)));
+    }
+
+    /** The handle's broker may be of another server, or only be down, with the message still pending. */
+    private RecallResult withoutBroker(RecallTarget target, RecallResult result) {
+        if (result == RecallResult.UNKNOWN && target.dueMs() > clock.millis()) {
+            throw new UnavailableException("broker: '" + target.broker()
+                    + "' is not known, and no other has the message " + target.id() + " (expected: a running broker)");
+        }
+        return result;
     }
 
     public static String reservedHandle(String id, long dueMs) {
@@ -55,7 +75,8 @@ public final class RecallClient {
      * Asks every broker of the topic to cancel the message. If one broker cancels it, the recall succeeds even if
      * another broker is unreachable.
      */
-    private CompletableFuture<RecallResult> recallOnEveryBroker(String topic, String timerKey) {
+    private CompletableFuture<RecallResult> recallOnEveryBroker(String topic, RecallTarget target) {
+        String timerKey = target.dueMs() + " " + target.id();
         return routeCache.readable(topic).thenCompose(partitions -> {
             List<CompletableFuture<RecallResult>> results = partitions.stream()
                     .map(Partition::broker)
@@ -116,29 +137,5 @@ public final class RecallClient {
     private static boolean isOfOtherMessage(RemotingFrame response) {
         String remark = String.valueOf(response.remark());
         return remark.startsWith("topic: ") || remark.startsWith("recallHandle: ");
-    }
-
-    /** @throws InvalidRequestException if the handle is malformed */
-    public static void check(String handle) {
-        if (!handle.startsWith(RESERVED)) {
-            var _ = broker(handle);
-        }
-    }
-
-    /**
-     * Extracts the broker name from a recall handle. A handle is the Base64 encoding of five space-separated fields:
-     * version, topic, broker, time and key.
-     */
-    private static String broker(String handle) {
-        try {
-            String[] fields =
-                    new String(Base64.getUrlDecoder().decode(handle.getBytes(UTF_8)), UTF_8).split(" ", HANDLE_FIELDS);
-            if (fields.length == HANDLE_FIELDS) {
-                return fields[BROKER];
-            }
-        } catch (IllegalArgumentException notBase64) {
-            throw new InvalidRequestException("handle: '" + handle + "' (expected: one of a receipt)", notBase64);
-        }
-        throw new InvalidRequestException("handle: '" + handle + "' (expected: one of a receipt)");
     }
 }

@@ -2,6 +2,7 @@ package io.ternmq.jdbc.send;
 
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
+import io.ternmq.protocol.message.PropertyNames;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -103,6 +104,28 @@ public final class DelayedMessages {
                     id);
         }
         return seq.map(found -> new JdbcRecallHandle(found, 0, -1, dueMs, id)).orElse(reserved);
+    }
+
+    /** Returns the handle of a pending message that {@code tern copy} has made of the one which a handle names. */
+    public Optional<JdbcRecallHandle> locateCopy(Connection connection, String topic, JdbcRecallHandle original)
+            throws SQLException {
+        String select = "SELECT w.seq, w.due FROM tern_waiting w WHERE w.due BETWEEN ? AND ? AND w.id = ?"
+                + " AND w.half IS NULL AND w.props LIKE ? AND ? = (SELECT t.name FROM tern_part p"
+                + " JOIN tern_topic t ON t.id = p.topic WHERE p.id = w.part) ORDER BY ABS(w.due - ?)";
+        long dueMs = original.dueMs();
+        return dialect
+                .query(
+                        connection,
+                        select,
+                        row -> new JdbcRecallHandle(row.getLong(1), 0, -1, row.getLong(2), original.id()),
+                        dueMs - CLOCK_DRIFT_MS,
+                        dueMs + CLOCK_DRIFT_MS,
+                        original.id(),
+                        "%\"" + PropertyNames.COPIED_FROM + "\"%",
+                        topic,
+                        dueMs)
+                .stream()
+                .findFirst();
     }
 
     /** For a message that is no longer pending, returns the earliest database time at which it may have been delivered. */

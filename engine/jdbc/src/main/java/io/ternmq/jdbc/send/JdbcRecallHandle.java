@@ -1,6 +1,8 @@
 package io.ternmq.jdbc.send;
 
 import io.ternmq.InvalidRequestException;
+import io.ternmq.engine.RecallTarget;
+import io.ternmq.jdbc.sql.NewMessage;
 
 /**
  * Identifies a delayed message. The text form is {@code seq[/transaction] partition dueMs id}.
@@ -39,6 +41,19 @@ public record JdbcRecallHandle(long seq, long transaction, int partition, long d
         } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
             throw new InvalidRequestException("handle: '" + text + "' (expected: one of a receipt)", e);
         }
+    }
+
+    /** Like {@link #parse}, but takes the handle of another engine as a reserved one. */
+    public static JdbcRecallHandle ofAnyEngine(String text) {
+        if (RecallTarget.isOfDatabase(text)) {
+            return parse(text);
+        }
+        RecallTarget target = RecallTarget.of(text);
+        return reserved(target.dueMs(), NewMessage.idColumn(target.id()));
+    }
+
+    public JdbcRecallHandle withoutTransaction() {
+        return new JdbcRecallHandle(seq, 0, partition, dueMs, id);
     }
 
     @Override

@@ -1,10 +1,6 @@
 package io.ternmq.jdbc.sql;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Base64;
+import io.ternmq.protocol.message.IdDigest;
 
 /**
  * A message to be appended to the log.
@@ -17,24 +13,12 @@ public record NewMessage(String id, long sentMs, String props, byte[] body) {
 
     private static final int ROW_BYTES = 64;
 
-    private static final int ID_BYTES_MAX = 64;
-
     /**
      * Returns the value of the column {@code id} for a message id. An id that is too long for MySQL is replaced by its
      * hash.
      */
     public static String idColumn(String id) {
-        return id.getBytes(UTF_8).length <= ID_BYTES_MAX
-                ? id
-                : Base64.getEncoder().encodeToString(digest(id));
-    }
-
-    static byte[] digest(String text) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available", e);
-        }
+        return IdDigest.shorten(id);
     }
 
     public long sizeBytes() {

@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.sql;
 
+import io.ternmq.protocol.message.IdDigest;
 import java.nio.ByteBuffer;
 
 /**
@@ -13,7 +14,7 @@ public record SentId(long high, long low, long windowMs) {
 
     /** @param topic the topic's database id, so that a recreated topic starts with an empty window */
     public static SentId of(int topic, String id, long windowMs) {
-        ByteBuffer hash = ByteBuffer.wrap(NewMessage.digest(topic + " " + id));
+        ByteBuffer hash = ByteBuffer.wrap(IdDigest.of(topic + " " + id));
         return new SentId(hash.getLong() >>> 1, hash.getLong() >>> 1, windowMs);
     }
 
