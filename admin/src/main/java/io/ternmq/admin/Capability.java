@@ -6,7 +6,7 @@ package io.ternmq.admin;
  */
 public enum Capability {
     /**
-     * Support for all topic and group settings. An engine without this capability has no permissions, compaction, rate
+     * Support for all topic and group settings. An engine without this capability has no write-only topics, compaction, rate
      * limits, retry delays or restrictions on broadcasting.
      */
     SETTINGS,

@@ -77,7 +77,7 @@ final class TopicDescribeCommand extends QueueCommand {
     private void printText(ServerAdmin admin, TopicView view, long waiting, Listing queues) {
         context.out()
                 .println("topic " + topic + ": " + TopicOptions.partitionsText(queues.size()) + ", "
-                        + (Lookups.hasSettings(admin) ? TopicOptions.permission(view) + ", " : "")
+                        + (Lookups.hasSettings(admin) || !view.writable() ? TopicOptions.permission(view) + ", " : "")
                         + view.messages() + " messages"
                         + (waiting > 0 ? ", " + waiting + " more are delayed" : "")
                         + (view.type().equals("any") ? "" : ", takes " + view.type() + " messages")

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
 
 /**
  * The command-line options for a topic's settings. A setting whose option is omitted keeps its value. A queue in a
- * database has neither permissions nor compaction.
+ * database has neither write-only topics nor compaction.
  */
 final class TopicOptions {
 
@@ -99,7 +99,6 @@ final class TopicOptions {
         } else if (queueCount != null) {
             Ranges.check("--queues", queueCount, 1, server.isDatabase() ? DATABASE_QUEUES_MAX : QUEUES_MAX);
         }
-        server.requireServerFor("--permission", permission);
         server.requireServerFor("--cleanup", cleanup);
         CleanupPolicy policy = cleanup == null ? null : checkedCleanup(cleanup);
         String access = permission == null ? null : checkedPermission(permission);
@@ -240,8 +239,8 @@ final class TopicOptions {
         if (topic.totalPartitions() > 0 && admin.shards().size() > 1) {
             fields.put("partitions", topic.totalPartitions());
         }
+        fields.put("permission", permission(topic));
         if (Lookups.hasSettings(admin)) {
-            fields.put("permission", permission(topic));
             fields.put("cleanup", cleanup(topic));
         }
         fields.put("deduplicate", deduplication(topic).orElse(OFF));

@@ -38,6 +38,7 @@ import io.ternmq.jdbc.retention.RetentionRows;
 import io.ternmq.jdbc.retention.RetentionStatus;
 import io.ternmq.jdbc.retention.TopicExpiry;
 import io.ternmq.jdbc.schedule.DatabaseSchedules;
+import io.ternmq.jdbc.schema.SendRoutine;
 import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.send.DeduplicatedSends;
 import io.ternmq.jdbc.send.DelayedMessages;
@@ -259,6 +260,7 @@ public final class JdbcEngine implements Engine {
                 dialect,
                 databaseClock,
                 topics,
+                new SendRoutine(dialect, settings.prefix(), settings.createsSchema()),
                 consumers,
                 appender,
                 waiting,

@@ -67,10 +67,13 @@ record JdbcSends(
 
     /** Like {@link #target}, but throws if the topic rejects sends. */
     JdbcPartition admit(Partition selected, Message message) {
-        if (retention.isAnyBlocked()) {
-            retention.requireNotBlocked(topics.topicOf(selected));
-        }
+        requireAccepting(topics.topicOf(selected));
         return target(selected, message);
+    }
+
+    private void requireAccepting(JdbcTopic topic) {
+        topic.requireWritable();
+        retention.requireNotBlocked(topic);
     }
 
     NewMessage row(OutgoingMessage message, Map<String, String> systemProperties) {
@@ -124,7 +127,7 @@ record JdbcSends(
         JobRequest job = Objects.requireNonNull(options.job());
         long delayMs = delayMs(message.message());
         if (job.action() != JobRequest.Action.CANCEL) {
-            retention.requireNotBlocked(topics.topicOf(selected));
+            requireAccepting(topics.topicOf(selected));
         }
         return JobChange.of(
                 topics.topicOf(selected),

@@ -32,6 +32,7 @@ import io.ternmq.TernMQException;
 import io.ternmq.TopicMessages;
 import io.ternmq.TopicPurge;
 import io.ternmq.TopicSettings;
+import io.ternmq.TransactionChecker;
 import io.ternmq.admin.MemberAdmin;
 import io.ternmq.runtime.EngineMQ;
 import java.time.Duration;
@@ -41,6 +42,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -430,6 +433,91 @@ abstract class AdminContract extends TopicContract {
         assertThat(admin.lag(group, topic).messages()).isEqualTo(3);
         assertThat(admin.previewReset(group, topic, Instant.MAX)).isEqualTo(new ResetEffect(0, 3));
         assertRejected(() -> admin.reset(group, partition, 6), "offset: 6");
+    }
+
+    @Test
+    void aPauseSkipsNothingForConsumersThatStartAtTheEnd() {
+        Admin admin = mq.admin();
+        String everyone = group + "-all";
+        mq.send(Message.to(topic).body("before"));
+        for (String name : List.of(group, everyone)) {
+            admin.configureGroup(name, settings -> settings);
+            admin.pauseGroup(name);
+        }
+        List<String> handled = new CopyOnWriteArrayList<>();
+        try (Subscription byLease = mq.consumer(group)
+                        .startAt(StartAt.LATEST)
+                        .on(topic, message -> handled.add("by lease " + message.text()))
+                        .start();
+                Subscription byOffset = mq.consumer(everyone)
+                        .broadcast()
+                        .startAt(StartAt.LATEST)
+                        .on(topic, message -> handled.add("by offset " + message.text()))
+                        .start()) {
+            mq.send(Message.to(topic).body("1"));
+            byLease.pause();
+            byOffset.pause();
+            mq.send(Message.to(topic).body("2"));
+            admin.resumeGroup(group);
+            admin.resumeGroup(everyone);
+            byLease.resume();
+            byOffset.resume();
+
+            await().untilAsserted(() -> assertThat(handled)
+                    .containsExactlyInAnyOrder("by lease 1", "by lease 2", "by offset 1", "by offset 2"));
+        }
+    }
+
+    @Test
+    void aReadOnlyTopicLosesNothingThatTheQueueSendsItself() {
+        mq.close();
+        mq = PatientSends.of(queue().transactions("shop", prepared -> TransactionChecker.Decision.UNKNOWN)
+                .open());
+        Admin admin = mq.admin();
+        DeadLetterQueue dead = admin.deadLetters(group);
+        String failing = mq.send(Message.to(topic).body("redriven")).id();
+        var prepared = mq.prepare(Message.to(topic).body("committed"));
+        mq.send(Message.to(topic).body("delayed").delay(Duration.ofSeconds(1)));
+        admin.configureTopic(topic, settings -> settings.writable(false));
+
+        admin.schedules()
+                .put(Schedule.every(
+                        group, Duration.ofSeconds(1), Message.to(topic).body("run")));
+        Instant rejected = await().until(
+                        () -> admin.schedules().list().stream()
+                                .filter(status -> status.name().equals(group)
+                                        && status.problem().isPresent())
+                                .findAny(),
+                        Optional::isPresent)
+                .orElseThrow()
+                .next()
+                .getFirst()
+                .minusSeconds(1);
+        prepared.commit();
+        Set<String> handled = new ConcurrentSkipListSet<>();
+        AtomicBoolean isRepaired = new AtomicBoolean();
+        try (Subscription _ = mq.consumer(group)
+                .retry(Retry.every(Duration.ofMillis(10)).attempts(1))
+                .on(topic, message -> {
+                    if (message.text().equals("redriven") && !isRepaired.get()) {
+                        throw new IllegalStateException("not yet");
+                    }
+                    handled.add(message.text() + message.properties().getOrDefault("SCHEDULED_FOR", ""));
+                })
+                .start()) {
+            await().until(() -> dead.unresolved() == 1 && handled.equals(Set.of("committed", "delayed")));
+            isRepaired.set(true);
+            assertThatThrownBy(() -> dead.redrive(failing, UnaryOperator.identity()))
+                    .hasMessageContaining("not writable");
+            assertThat(dead.unresolved()).isOne();
+
+            admin.configureTopic(topic, settings -> settings.writable(true));
+            dead.redrive(failing, UnaryOperator.identity());
+
+            await().untilAsserted(() -> assertThat(handled).contains("redriven", "run" + rejected));
+        } finally {
+            admin.schedules().delete(group);
+        }
     }
 
     @Test

@@ -57,7 +57,7 @@ class EngineDifferencesTest {
                         case JOINING -> isSupported(() -> mq.joining(connection).send(Message.to("probe")));
                         case BACKUP -> isSupported(admin::backup);
                         case FEATURE_LEVEL -> isSupported(admin::featureLevel);
-                        case TOPIC_ACCESS ->
+                        case WRITE_ONLY ->
                             isSupported(() -> admin.configureTopic("probe", topic -> topic.readable(false)));
                         case READ_ONLY_IS_OUTAGE ->
                             isSupported(() -> admin.configureTopic("probe", topic -> topic.writable(false)))

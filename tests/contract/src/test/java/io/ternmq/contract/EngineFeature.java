@@ -18,7 +18,7 @@ public enum EngineFeature {
     BACKUP("`backup`"),
     FEATURE_LEVEL("`featureLevel`"),
 
-    TOPIC_ACCESS("a topic can be made"),
+    WRITE_ONLY("a topic can be made"),
     READ_ONLY_IS_OUTAGE("a send to a read-only topic"),
     TOPIC_CREATION("subscribing"),
     RETRY_IN_TOPIC("a retried dead letter");

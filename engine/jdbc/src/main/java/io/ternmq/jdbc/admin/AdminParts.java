@@ -6,6 +6,7 @@ import io.ternmq.engine.Engine;
 import io.ternmq.jdbc.consume.JdbcConsumers;
 import io.ternmq.jdbc.retention.RetentionStatus;
 import io.ternmq.jdbc.retention.TopicExpiry;
+import io.ternmq.jdbc.schema.SendRoutine;
 import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.send.DelayedMessages;
 import io.ternmq.jdbc.send.DueMover;
@@ -31,6 +32,7 @@ public record AdminParts(
         Dialect dialect,
         DatabaseClock clock,
         JdbcTopics topics,
+        SendRoutine sendRoutine,
         JdbcConsumers consumers,
         Appender appender,
         WaitingMessages waiting,

@@ -161,6 +161,7 @@ final class DatabaseDeadLetterAdmin extends DeadLetterRules<TopicState> {
         if (context.catalog().find(topic).isEmpty()) {
             throw unknownTopic(topic);
         }
+        context.load(topic).requireWritableForAdmin();
     }
 
     @Override

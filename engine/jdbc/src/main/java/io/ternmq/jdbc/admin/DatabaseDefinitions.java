@@ -84,7 +84,7 @@ record DatabaseDefinitions(AdminContext context, ServerAdmin admin) implements D
         TopicAdmin.Settings merged = DefinitionRules.merged(topic, existing);
         int partitions = Objects.requireNonNullElse(topic.totalPartitions(), merged.writeQueues());
         JdbcTopics.check(topic.name(), partitions);
-        Rejections.requireDefault("permission", merged.permission(), DatabaseTopicAdmin.READ_WRITE);
+        DatabaseTopicAdmin.checkPermission(merged.permission());
         new StoredAttributes(context.parts().dialect(), StoredAttributes.TOPICS).check(merged.attributes());
         return new TopicAdmin.Settings(
                 topic.name(), partitions, partitions, merged.permission(), false, merged.attributes());

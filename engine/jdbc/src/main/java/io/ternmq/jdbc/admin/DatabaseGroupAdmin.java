@@ -17,29 +17,21 @@ import io.ternmq.jdbc.consume.SubscriptionRows;
 import io.ternmq.jdbc.topic.DiscardRows;
 import io.ternmq.jdbc.topic.Group;
 import io.ternmq.jdbc.topic.JdbcNames;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The consumer groups of a queue in a database. Each consumer has its own retry delays; a group stores none. */
 record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
     private static final int RETRIES_MAX = 1_000_000;
-
-    private static final Duration HEARTBEAT_CHECK = Duration.ofMillis(100);
-
-    /** Outlasts the lease of a process that has died. */
-    private static final int HEARTBEAT_CHECKS_MAX = 250;
 
     /** The stored attributes that the admin interface exposes as separate fields. */
     private static final Set<String> FLAGS = Set.of(Group.PAUSED, Group.ORDERED);
@@ -170,36 +162,8 @@ record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
         Integer retries = change.retriesMax();
         context.await(context.parts().topics().putGroup(name, retries == null ? 0 : retries + 1, checked(change)));
         if (Boolean.FALSE.equals(change.consumeEnabled())) {
-            awaitOtherProcesses(name);
+            new Heartbeats(context).awaitOtherProcesses("the pause", name);
         }
-    }
-
-    /**
-     * Waits until every other process with a member of the group has loaded its settings, or is gone. A process loads
-     * them just after it has written a heartbeat, so its second heartbeat from now proves that.
-     */
-    private void awaitOtherProcesses(String group) {
-        Map<String, Long> last = heartbeats(group);
-        Set<String> awaited = new HashSet<>(last.keySet());
-        Set<String> seenOnce = new HashSet<>();
-        for (int round = 0; !awaited.isEmpty(); round++) {
-            if (round == HEARTBEAT_CHECKS_MAX) {
-                throw new AdminException(
-                        AdminException.Kind.UNAVAILABLE,
-                        AdminException.PARTLY_DONE,
-                        "the pause is stored, but " + awaited.size()
-                                + " processes have not confirmed it; repeat the request to make sure");
-            }
-            LockSupport.parkNanos(HEARTBEAT_CHECK.toNanos());
-            Map<String, Long> before = last;
-            Map<String, Long> now = heartbeats(group);
-            awaited.removeIf(id -> !now.containsKey(id) || (!now.get(id).equals(before.get(id)) && !seenOnce.add(id)));
-            last = now;
-        }
-    }
-
-    private Map<String, Long> heartbeats(String group) {
-        return context.sql().call(connection -> context.parts().consumers().otherHeartbeats(connection, group));
     }
 
     /** Returns the attributes to change. */

@@ -10,6 +10,7 @@ import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
 import io.ternmq.jdbc.consume.LiveMember;
+import io.ternmq.jdbc.schema.SendRoutine;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
@@ -27,9 +28,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The topics of a queue in a database. They are always readable and writable, and never compacted. */
+/** The topics of a queue in a database. They are always readable, and never compacted. */
 record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
-    static final int READ_WRITE = 6;
+    private static final int READ_WRITE = 6;
+    private static final int READ_ONLY = 4;
 
     private static final String ANY = "any";
 
@@ -97,8 +99,8 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
                             .toLowerCase(Locale.ROOT),
                     false,
                     true,
-                    true,
-                    topic.attributes()));
+                    !topic.isReadOnly(),
+                    topic.shownAttributes()));
         }
         return views;
     }
@@ -167,7 +169,9 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
         JdbcNames.checkTopic(name);
         Rejections.requireDefault("compacted", change.compacted(), false);
         Rejections.requireDefault("readable", change.readable(), true);
-        Rejections.requireDefault("writable", change.writable(), true);
+        if (Boolean.FALSE.equals(change.writable())) {
+            requireClosable(name);
+        }
         Map<String, String> attributes = new HashMap<>(Objects.requireNonNullElse(change.attributes(), Map.of()));
         String type = change.type();
         if (type != null) {
@@ -184,7 +188,47 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
                                         ? 1
                                         : context.parts().topics().defaultPartitions()));
         store(name, partitions, attributes, mustBeNew);
+        Boolean isWritable = change.writable();
+        if (isWritable != null) {
+            setReadOnly(name, !isWritable);
+        }
         return get(name);
+    }
+
+    /** The queue's own topics take retries, dead letters and replies, which must go on. */
+    private static void requireClosable(String name) {
+        if (TopicState.purpose(name) != Purpose.NORMAL) {
+            throw AdminException.invalid("permission: read-only for " + name + " (expected: an application's topic)");
+        }
+    }
+
+    /** Waits for the processes that have had a heartbeat. A repeated call completes an interrupted one. */
+    private void setReadOnly(String name, boolean isReadOnly) {
+        if (!isReadOnly && !context.catalog().topic(name).isReadOnly()) {
+            return;
+        }
+        SendRoutine routine = context.parts().sendRoutine();
+        JdbcTopics topics = context.parts().topics();
+        // The routine is closed only while the attribute is set, so that a failure in between stays visible.
+        boolean _ = context.sql().call(connection -> {
+            if (isReadOnly) {
+                routine.requireClosable(connection, name);
+                topics.setReadOnly(connection, name, true);
+                routine.setReadOnly(connection, name, true);
+            } else {
+                routine.setReadOnly(connection, name, false);
+                topics.setReadOnly(connection, name, false);
+            }
+            return true;
+        });
+        new Heartbeats(context).awaitOtherProcesses("the permission", null);
+    }
+
+    static void checkPermission(int permission) {
+        if (permission != READ_WRITE && permission != READ_ONLY) {
+            throw AdminException.unsupported("permission: " + permission + " (expected: " + READ_WRITE + " or "
+                    + READ_ONLY + ", since a database's topics are always readable)");
+        }
     }
 
     @Override
@@ -232,7 +276,12 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
 
     private static Settings settings(TopicState topic) {
         return new Settings(
-                topic.name(), topic.partitions().size(), topic.writable(), READ_WRITE, false, topic.attributes());
+                topic.name(),
+                topic.partitions().size(),
+                topic.writable(),
+                topic.isReadOnly() ? READ_ONLY : READ_WRITE,
+                false,
+                topic.shownAttributes());
     }
 
     @Override
@@ -244,11 +293,16 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
         if (settings.readQueues() != settings.writeQueues()) {
             Rejections.requireDefault("readQueues", settings.readQueues(), readable);
         }
-        Rejections.requireDefault("permission", settings.permission(), READ_WRITE);
+        checkPermission(settings.permission());
+        boolean isReadOnly = settings.permission() == READ_ONLY;
+        if (isReadOnly) {
+            requireClosable(settings.name());
+        }
         Rejections.requireDefault("ordered", settings.ordered(), false);
         Map<String, String> changes =
-                replacing(before.map(TopicState::attributes).orElse(Map.of()), settings.attributes());
+                replacing(before.map(TopicState::shownAttributes).orElse(Map.of()), settings.attributes());
         store(settings.name(), settings.writeQueues(), changes, false);
+        setReadOnly(settings.name(), isReadOnly);
     }
 
     private void store(String name, int partitions, Map<String, String> changes, boolean mustBeNew) {

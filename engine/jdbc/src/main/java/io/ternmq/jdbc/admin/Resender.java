@@ -350,6 +350,8 @@ final class Resender {
 
     private JdbcTopic target(String name) {
         JdbcNames.requireNotInternal(name);
-        return context.load(name);
+        JdbcTopic topic = context.load(name);
+        topic.requireWritableForAdmin();
+        return topic;
     }
 }

@@ -5,8 +5,10 @@ import io.ternmq.admin.AuditAdmin;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.jdbc.topic.JdbcNames;
+import io.ternmq.jdbc.topic.JdbcTopic;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,16 @@ record TopicState(String name, int writable, Map<String, String> attributes, Lis
         return NameEscaping.isReserved(topic) || topic.equals(AuditAdmin.TOPIC)
                 ? TopicAdmin.Purpose.SYSTEM
                 : TopicAdmin.Purpose.NORMAL;
+    }
+
+    boolean isReadOnly() {
+        return attributes.containsKey(JdbcTopic.READ_ONLY);
+    }
+
+    Map<String, String> shownAttributes() {
+        Map<String, String> shown = new TreeMap<>(attributes);
+        shown.remove(JdbcTopic.READ_ONLY);
+        return shown;
     }
 
     boolean is(TopicAdmin.Purpose purpose) {

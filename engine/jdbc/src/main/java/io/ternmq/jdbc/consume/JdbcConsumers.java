@@ -40,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The entry point for consumption: creates group members and reports group progress. Thread-safe. */
 public final class JdbcConsumers implements AutoCloseable {
@@ -241,10 +242,10 @@ public final class JdbcConsumers implements AutoCloseable {
     }
 
     /**
-     * Returns a number that each heartbeat changes, for every other process with a member of the group. Call on the
+     * Returns a number that each heartbeat changes, for every other process with a member of the group, or for all if that is null. Call on the
      * thread that holds the connection.
      */
-    public Map<String, Long> otherHeartbeats(Connection connection, String group) throws SQLException {
+    public Map<String, Long> otherHeartbeats(Connection connection, @Nullable String group) throws SQLException {
         return processes.otherHeartbeats(connection, group);
     }
 

@@ -275,10 +275,12 @@ final class Processes {
     }
 
     /** Reads when the lease ends of each other live process that has a member of the group. */
-    Map<String, Long> otherHeartbeats(Connection connection, String group) throws SQLException {
+    Map<String, Long> otherHeartbeats(Connection connection, @Nullable String group) throws SQLException {
         return read(connection, nowMs -> {}).stream()
                 .filter(row -> !row.id().equals(id)
-                        && row.members().stream().anyMatch(each -> each.group().equals(group)))
+                        && (group == null
+                                || row.members().stream()
+                                        .anyMatch(each -> each.group().equals(group))))
                 .collect(Collectors.toMap(Row::id, Row::untilMs));
     }
 

@@ -218,6 +218,7 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
         PartitionMessage sent = translated(() -> {
             JdbcTopic topic = Awaiting.get(topics.find(message.topic())
                     .thenCompose(reloaded -> topics.getOrCreateWithinLimit(message.topic())));
+            topic.requireWritableForAdmin();
             return new PartitionMessage(
                     topic.route(selector, message.properties()).id(),
                     RouteMark.of(topic.routeSize(message.properties()))

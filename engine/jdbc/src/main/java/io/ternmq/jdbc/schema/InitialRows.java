@@ -70,7 +70,7 @@ public record InitialRows(Dialect dialect) {
 
     /** Inserts the missing rows, and changes the {@link #stamp}. */
     public void restore(Connection connection) throws SQLException {
-        restore(connection, SchemaScripts.NEWEST);
+        restore(connection, SchemaScripts.REQUIRED);
     }
 
     private void restore(Connection connection, int version) throws SQLException {

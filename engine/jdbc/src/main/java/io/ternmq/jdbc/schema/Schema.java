@@ -26,12 +26,16 @@ public final class Schema {
      */
     private static final int LOCK_SECONDS = 25;
 
+    /** How long ALTER TABLE waits for open transactions. Meanwhile, every process's reads of that table wait too. */
+    private static final int ALTER_SECONDS = 2;
+
     private static final int ATTEMPTS_MAX = 5;
 
     /** MySQL and MariaDB error codes. */
     private static final int PROCEDURE_EXISTS = 1304;
 
-    private static final int PROCEDURE_MISSING = 1305;
+    static final int PROCEDURE_MISSING = 1305;
+    private static final int COLUMN_EXISTS = 1060;
 
     private final Dialect dialect;
     private final String prefix;
@@ -66,12 +70,12 @@ public final class Schema {
                 ProcessIds.requireAllSupported(connection, dialect, recorded == 1 ? "tern_process" : "$present");
             }
             Usable usable = usable(connection, recorded);
-            if (usable.version() < SchemaScripts.NEWEST && creates) {
+            if (usable.version() < SchemaScripts.REQUIRED && creates) {
                 usable = upgrade(connection, usable);
             }
-            if (usable.version() < SchemaScripts.NEWEST) {
+            if (usable.version() < SchemaScripts.REQUIRED) {
                 throw new UnavailableException("schema: version " + usable.version() + " of the tables '" + prefix
-                        + "…' (expected: " + SchemaScripts.NEWEST + "). " + usable.obstacle()
+                        + "…' (expected: " + SchemaScripts.REQUIRED + "). " + usable.obstacle()
                         + "Run the script that this prints: " + printCommand(usable.version()));
             }
         } catch (SQLException e) {
@@ -79,7 +83,7 @@ public final class Schema {
         }
     }
 
-    private String printCommand(int version) {
+    String printCommand(int version) {
         return "java -jar ternmq-jdbc.jar schema " + dialect.family() + " --prefix " + prefix
                 + (version == 0 ? "" : " --from " + version);
     }
@@ -139,6 +143,36 @@ public final class Schema {
         }
     }
 
+    /** Runs the newest script, which can be repeated, on a schema of the required version. */
+    void installNewest(Connection connection) throws SQLException {
+        if (!isPostgres) {
+            installNewestOnMySql(connection);
+            return;
+        }
+        boolean _ = SqlTransaction.run(connection, open -> {
+            try (Statement statement = open.createStatement()) {
+                lock(statement);
+                statement.execute("SET LOCAL lock_timeout = '" + ALTER_SECONDS + "s'");
+                for (String text : SchemaScripts.statements(dialect.family(), SchemaScripts.NEWEST, prefix)) {
+                    statement.execute(text);
+                }
+                return true;
+            }
+        });
+        LOG.info("Created version {} of the schema '{}…'", SchemaScripts.NEWEST, prefix);
+    }
+
+    private void installNewestOnMySql(Connection connection) throws SQLException {
+        long before =
+                dialect.number(connection, "SELECT @@SESSION.lock_wait_timeout").orElseThrow();
+        dialect.update(connection, "SET SESSION lock_wait_timeout = " + ALTER_SECONDS);
+        try {
+            upgradeMySql(connection, SchemaScripts.REQUIRED, SchemaScripts.NEWEST);
+        } finally {
+            dialect.update(connection, "SET SESSION lock_wait_timeout = " + before);
+        }
+    }
+
     /** Returns what could be reached with the user's privileges. */
     private Usable upgrade(Connection connection, Usable from) throws SQLException {
         String denial = "";
@@ -146,7 +180,11 @@ public final class Schema {
             if (isPostgres) {
                 upgradePostgres(connection);
             } else {
-                upgradeMySql(connection, from.version());
+                // Missing procedures come back in the version that the tables have.
+                upgradeMySql(
+                        connection,
+                        from.version(),
+                        Math.clamp(version(connection), SchemaScripts.REQUIRED, SchemaScripts.NEWEST));
             }
         } catch (SQLException e) {
             if (!SqlFailures.isForbidden(e)) {
@@ -164,8 +202,8 @@ public final class Schema {
      */
     private void upgradePostgres(Connection connection) throws SQLException {
         int from = SqlTransaction.run(connection, this::runPostgresScripts);
-        if (from < SchemaScripts.NEWEST) {
-            LOG.info("Created version {} of the schema '{}…'", SchemaScripts.NEWEST, prefix);
+        if (from < SchemaScripts.REQUIRED) {
+            LOG.info("Created version {} of the schema '{}…'", SchemaScripts.REQUIRED, prefix);
         }
     }
 
@@ -174,7 +212,7 @@ public final class Schema {
         try (Statement statement = connection.createStatement()) {
             lock(statement);
             int from = versionInTransaction(connection);
-            for (int next = from + 1; next <= SchemaScripts.NEWEST; next++) {
+            for (int next = from + 1; next <= SchemaScripts.REQUIRED; next++) {
                 for (String text : SchemaScripts.statements(dialect.family(), next, prefix)) {
                     statement.execute(text);
                 }
@@ -214,9 +252,9 @@ public final class Schema {
      * Takes no lock: {@code GET_LOCK} is session state, and Percona XtraDB Cluster rejects it. Every statement is idempotent instead, so
      * processes that start together all run the whole script.
      */
-    private void upgradeMySql(Connection connection, int from) throws SQLException {
+    private void upgradeMySql(Connection connection, int from, int to) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            for (int next = from + 1; next <= SchemaScripts.NEWEST; next++) {
+            for (int next = from + 1; next <= to; next++) {
                 for (String text : SchemaScripts.statements(dialect.family(), next, prefix)) {
                     // Skip the only procedure of version 1. The engine does not need it, and version 2 replaces it.
                     boolean isReplaced = next == 1 && text.contains("CREATE PROCEDURE");
@@ -235,7 +273,7 @@ public final class Schema {
                 statement.execute(text);
                 return;
             } catch (SQLException e) {
-                if (e.getErrorCode() == PROCEDURE_EXISTS) {
+                if (e.getErrorCode() == PROCEDURE_EXISTS || e.getErrorCode() == COLUMN_EXISTS) {
                     return;
                 }
                 if (!SqlFailures.isRetryable(e) || attempt == ATTEMPTS_MAX) {

@@ -12,7 +12,10 @@ import java.util.List;
 final class SchemaScripts {
 
     /** The schema version that this engine needs. Newer schemas are accepted. */
-    static final int NEWEST = 3;
+    static final int REQUIRED = 3;
+
+    /** Only {@link SendRoutine} needs more than {@link #REQUIRED}. */
+    static final int NEWEST = 4;
 
     static final List<String> FAMILIES = List.of("mysql", "postgresql");
 

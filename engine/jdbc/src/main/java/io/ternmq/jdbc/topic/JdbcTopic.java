@@ -1,8 +1,10 @@
 package io.ternmq.jdbc.topic;
 
+import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.QueueSelector;
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.SentId;
@@ -27,9 +29,34 @@ import org.jspecify.annotations.Nullable;
  */
 public record JdbcTopic(int id, String name, int writable, List<JdbcPartition> parts, Map<String, String> attributes) {
 
+    /** The attribute that stores a topic's permission. It is not shown as an attribute. */
+    public static final String READ_ONLY = "read-only";
+
     public JdbcTopic {
         parts = List.copyOf(parts);
         attributes = Map.copyOf(attributes);
+    }
+
+    public boolean isReadOnly() {
+        return attributes.containsKey(READ_ONLY);
+    }
+
+    /** @throws InvalidRequestException if the topic is read-only */
+    public void requireWritable() {
+        if (isReadOnly()) {
+            throw new InvalidRequestException(notWritable());
+        }
+    }
+
+    /** Like {@link #requireWritable}, for a send that an operator or a schedule has asked for. */
+    public void requireWritableForAdmin() {
+        if (isReadOnly()) {
+            throw new AdminException(AdminException.Kind.FORBIDDEN, "not-permitted", notWritable());
+        }
+    }
+
+    private String notWritable() {
+        return "the topic '" + name + "' is not writable";
     }
 
     public List<Partition> partitions() {

@@ -274,6 +274,14 @@ public final class JdbcTopics {
         return changed;
     }
 
+    /** Stores a topic's permission, on the thread that holds the connection. */
+    public void setReadOnly(Connection connection, String name, boolean isReadOnly) throws SQLException {
+        int id = loadCreated(connection, name).id();
+        topicAttributes.change(connection, id, Map.of(JdbcTopic.READ_ONLY, isReadOnly ? "true" : ""));
+        var _ = loadCreated(connection, name);
+        emptied.lostTopics.remove(name);
+    }
+
     private JdbcTopic loadCreated(Connection connection, String name) throws SQLException {
         JdbcTopic topic = load(connection, name);
         if (topic == null) {

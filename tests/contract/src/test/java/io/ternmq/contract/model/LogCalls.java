@@ -385,7 +385,8 @@ final class LogCalls extends Part {
     }
 
     private void forbidSends() {
-        if (target.has(EngineFeature.TOPIC_ACCESS)) {
+        // A database would wait for two heartbeats of every other process.
+        if (target.has(EngineFeature.WRITE_ONLY)) {
             mq.admin().configureTopic(topic, settings -> settings.writable(false));
             if (random.nextBoolean()) { // which must change nothing else
                 mq.admin().putTopic(topic, 1 + random.nextInt(4));

@@ -8,8 +8,10 @@ import io.ternmq.Lease;
 import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.Reader;
+import io.ternmq.RecallResult;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.Receiver;
+import io.ternmq.ReservedSend;
 import io.ternmq.Schedule;
 import io.ternmq.ScheduleStatus;
 import io.ternmq.SendReceipt;
@@ -40,6 +42,9 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -467,6 +472,65 @@ class CopyCommandTest {
             Files.createFile(file);
             assertThat(copy.get()).contains("messages added 1 1", "messages " + ORDERS + " 2 2");
             assertThat(target.admin().lag("billing", ORDERS).messages()).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "POSTGRESQL, SHARDS",
+        "SHARDS, SERVER",
+        "SERVER, FILE",
+        "FILE, MARIADB",
+        "SHARDS, POSTGRESQL",
+        "POSTGRESQL, MYSQL",
+        "MARIADB, POSTGRESQL",
+        "MARIADB, FILE"
+    })
+    void aStoredHandleCancelsTheCopyOfItsMessage(Kind fromKind, Kind toKind) throws SQLException {
+        String from = create(fromKind);
+        String to = create(toKind);
+        Message reminder = Message.to(ORDERS).body("cancelled").delay(Duration.ofHours(2));
+        List<SendReceipt> receipts = new ArrayList<>();
+        try (TernMQ mq = TernMQ.open(from)) {
+            mq.admin().putTopic(ORDERS, 2);
+            for (int i = 0; i < 6; i++) {
+                receipts.add(mq.send(reminder));
+            }
+            receipts.add(mq.send(reminder.id("long-".repeat(20))));
+            receipts.add(mq.send(reminder.id("order-42")));
+            mq.send(reminder.id("order-42")
+                    .body("kept")
+                    .delay(Duration.ofHours(2).plusSeconds(2)));
+            ReservedSend reserved = mq.producer().open().reserve(reminder);
+            receipts.add(reserved.receipt());
+            reserved.send();
+            if (from.startsWith("jdbc:")) {
+                try (Connection connection = DriverManager.getConnection(from)) {
+                    connection.setAutoCommit(false);
+                    receipts.add(mq.joining(connection).send(reminder));
+                    connection.commit();
+                }
+            }
+            mq.admin().configureTopic(ORDERS, topic -> topic.writable(false));
+        }
+
+        copy(0, from, to);
+
+        try (TernMQ mq = TernMQ.open(to)) {
+            if (to.startsWith("jdbc:")) {
+                try (Connection connection = DriverManager.getConnection(to)) {
+                    connection.setAutoCommit(false);
+                    assertThat(mq.joining(connection).recall(receipts.getLast()))
+                            .isEqualTo(RecallResult.CANCELLED);
+                    connection.rollback();
+                }
+            }
+            assertThat(receipts)
+                    .allSatisfy(receipt -> assertThat(mq.recall(receipt)).isEqualTo(RecallResult.CANCELLED));
+            assertThat(mq.recall(receipts.getLast())).as("repeated").isEqualTo(RecallResult.CANCELLED);
+            assertThat(mq.admin().delayed(ORDERS).next(10))
+                    .extracting(delayed -> delayed.message().text())
+                    .containsExactly("kept");
         }
     }
 
