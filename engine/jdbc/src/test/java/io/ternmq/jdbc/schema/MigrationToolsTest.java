@@ -48,7 +48,7 @@ class MigrationToolsTest {
 
         for (String prefix : List.of("tern_", "old_")) {
             assertThat(Queries.number(url, "SELECT max(number) FROM " + prefix + "version"))
-                    .isEqualTo(3);
+                    .isEqualTo(4);
             List<String> handled = new CopyOnWriteArrayList<>();
             try (TernMQ mq = TernMQ.at("jdbc:")
                     .using(new DriverManagerDataSource(url))

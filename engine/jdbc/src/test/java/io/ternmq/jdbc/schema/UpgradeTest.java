@@ -45,7 +45,7 @@ class UpgradeTest {
         run(dba, PrintSchema.script("schema", "postgresql", "--from", "1"));
         consume(shop, "check", "second");
         consume(shop, "auto", "third");
-        assertThat(version(dba)).isEqualTo(3);
+        assertThat(version(dba)).isEqualTo(4);
         assertThat(handled).containsExactly("second", "third");
     }
 
