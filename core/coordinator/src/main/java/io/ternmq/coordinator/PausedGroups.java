@@ -67,8 +67,8 @@ final class PausedGroups {
         Pause pause = pauses.computeIfAbsent(group, _ -> new Pause());
         if (nowMs >= pause.nextCheckMs) {
             pause.nextCheckMs = Long.MAX_VALUE;
-            var _ = CompletableFuture.supplyAsync(() -> check(group, nowMs), executor)
-                    .thenCompose(result -> result)
+            var _ = CompletableFuture.completedFuture(group)
+                    .thenComposeAsync(name -> check(name, nowMs), executor)
                     .exceptionally(failure -> {
                         LOG.debug("Failed to check the offsets of the paused group {}, retrying", group, failure);
                         return pause.withholds;
