@@ -1,34 +1,129 @@
-# Sourced by the launcher: makes the archives of linked classes and method profiles (Java's AOT cache), one for the
-# server, one for a server of a cluster, and one for the short commands. They only make starts faster, so nothing here
-# may fail or stay: an archive that can't be made is left behind empty, which says not to try again.
+# Sourced by the launcher: makes and finds the archives of linked classes and method profiles (Java's AOT cache), one
+# for the server, one for a server of a cluster, and one for the short commands. They only make starts faster, so a
+# server starts without one that cannot be made.
 # shellcheck shell=bash
 
-make_archives() { # role: server, or node for a server of a cluster
-    if ! allows_archives || { [ -e "$(archive_of "$1")" ] && archives_are_of_here; }; then
+# After a failure, a server that restarts again and again must not lose half a minute each time.
+retry_minutes=60
+# How long tern prepare waits for another launcher that is making the archives.
+other_maker_seconds_max=300
+
+# Prints a checksum of the jars and the JDK. Java before 25.0.4 does not check an archive's jars, and would run the
+# classes of others. Later versions ignore the archive if a jar's size or time differs. Our own jars count by their
+# contents too, because a reproducible build gives them all one time.
+installation_id() {
+    local jdk=${java%/bin/java} describe=(stat -L -c '%s %Y')
+    case ${OSTYPE:-} in darwin* | *bsd*) describe=(/usr/bin/stat -L -f '%z %m') ;; esac
+    local LC_ALL=C sum
+    sum=$({
+        echo "$java_version" "$home"/lib/*.jar
+        "${describe[@]}" "$home"/lib/*.jar || exit
+        cksum "$home"/lib/ternmq-*.jar "$home"/bin/jvm/*.options || exit
+        # A version manager's shim does not stand in its JDK.
+        "${describe[@]}" "$jdk/lib/modules" "$jdk"/lib/server/libjvm.* 2>/dev/null ||
+            JAVA_TOOL_OPTIONS='' JDK_JAVA_OPTIONS='' _JAVA_OPTIONS='' "$java" -Xinternalversion
+    } | cksum; exit "${PIPESTATUS[0]}") || return
+    echo "${sum%%[!0-9]*}"
+}
+
+# Sets installation, unless there can be no archives.
+identify_installation() {
+    [ -n "$installation" ] || { [ -d "$cds" ] && installation=$(installation_id); }
+}
+
+archive_of() { # role
+    echo "$cds/$1-$installation.aot"
+}
+
+use_archive() { # role
+    if allows_archives && identify_installation && [ -s "$(archive_of "$1")" ]; then
+        options+=(-XX:AOTCache="$(archive_of "$1")" '-Xlog:aot*=off,cds*=off' '-Xlog:aot*=off,cds*=off:stderr')
+    fi
+}
+
+# The JVM would not start with one of our archives and the user's own options for class sharing. A file may hold some.
+# With an agent, JFR or ZGC, it can neither make nor use one.
+allows_archives() {
+    [ "$cds" != /dev/null ] || return 1
+    case $user_options in
+        *-Xshare* | *Shared* | *ArchiveClassesAtExit* | *DumpLoadedClassList* | *-XX:AOT*) return 1 ;;
+        *@* | *VMOptionsFile*) return 1 ;;
+        *-javaagent* | *-agentlib:jdwp* | *jmxremote* | *StartFlightRecording* | *+UseZGC*) return 1 ;;
+    esac
+}
+
+prepare() {
+    if ! allows_archives; then
+        echo "tern: nothing to prepare, because TERN_CACHE or the JVM's options rule out an AOT cache." >&2
         return
     fi
-    mkdir -p "$cds" 2>/dev/null && [ -w "$cds" ] || return 0
-    archives_are_of_here || rm -f "$cds"/*.aot
+    local role deadline=$((SECONDS + other_maker_seconds_max))
+    for role in server node; do
+        until make_archives "$role" || [ -z "$is_busy" ] || [ "$SECONDS" -ge "$deadline" ]; do
+            sleep 1
+        done
+        has_archives "$role" || die "cannot prepare fast starts: $failure"
+    done
+}
+
+prepare_for_start() { # role
+    allows_archives || return 0
+    if identify_installation && [ -e "$(failure_of "$1")" ]; then
+        [ -z "$(find "$(failure_of "$1")" -mmin -"$retry_minutes")" ] || return 0
+    fi
+    make_archives "$1" || [ -z "$has_tried" ] || echo "tern: starting without an AOT cache: $failure" >&2
+}
+
+has_archives() { # role
+    identify_installation && [ -s "$(archive_of "$1")" ] && [ -s "$(archive_of command)" ]
+}
+
+failure_of() { # role
+    echo "$cds/$1-$installation.aot-failed"
+}
+
+# Makes the role's archive and that of the commands, if they are missing. If it fails, it says why in failure.
+make_archives() { # role: server, or node for a server of a cluster
+    failure="$cds is not writable (expected: another directory in TERN_CACHE)" is_busy='' has_tried=''
+    mkdir -p "$cds" 2>/dev/null && identify_installation || return 1
+    [ ! -w "$cds" ] || remove_other_archives
+    ! has_archives "$1" || return 0
+    [ -w "$cds" ] && become_maker || return 1
     local work role signal
-    become_maker || return 0
-    work=$(mktemp -d "$cds/making.XXXXXX" 2>/dev/null) || return 0
+    work=$(mktemp -d "$cds/making.XXXXXX" 2>/dev/null) || { rm -f "$cds/maker" && return 1; }
     for signal in HUP INT TERM; do
         # shellcheck disable=SC2064 # the signal's name is meant to be expanded now
         trap "abandon_archives $signal \"\$work\"" "$signal"
     done
-    echo "tern: preparing fast starts (once for each version of Java) …" >&2
+    echo "tern: preparing fast starts (once for each version of TernMQ and Java) …" >&2
+    has_tried=true
     # In the background, because bash runs no trap until a command in the foreground has ended.
     rehearse "$1" "$work" >"$work/output" 2>&1 </dev/null &
     wait "$!" || true
-    for role in command "$1"; do
-        [ -e "$(archive_of "$role")" ] && continue
-        # A launcher in another container cannot see this process, and may have removed the folder.
-        touch "$work/$role.aot" 2>/dev/null || true
-        mv -f "$work/$role.aot" "$(archive_of "$role")" 2>/dev/null || true
-    done
-    echo "$home" >"$cds/made-in"
+    if [ "$(installation_id)" = "$installation" ]; then
+        for role in command "$1"; do
+            # A launcher in another container cannot see this process, and may have removed the folder.
+            # A power cut must not leave a truncated archive, which would crash every start.
+            [ -s "$work/$role.aot" ] && sync "$work/$role.aot" && mv -f "$work/$role.aot" "$(archive_of "$role")"
+        done
+    else
+        echo "The jars or the JDK were replaced meanwhile." >>"$work/output"
+    fi
+    rm -f "$(failure_of "$1")"
+    has_archives "$1" || mv -f "$work/output" "$(failure_of "$1")" 2>/dev/null
+    failure="the training run failed; its output is in $(failure_of "$1")"
     rm -rf "$work" "$cds/maker"
     trap - HUP INT TERM
+    installation=
+    has_archives "$1"
+}
+
+# Up to version 0.6, the names had Java's version, and the file made-in had the installation's directory.
+remove_other_archives() {
+    local file
+    for file in "$cds"/{command,server,node}-[0-9]*.aot{,-failed} "$cds"/made-in; do
+        [ ! -e "$file" ] || [[ $file = *-"$installation".aot || $file = *-"$installation".aot-failed ]] || rm -f "$file"
+    done
 }
 
 # Ends the rehearsal, and then the launcher. The next start makes the archives.
@@ -50,8 +145,12 @@ end_jobs() { # signal
 become_maker() {
     local maker=$cds/maker
     if ! ln -s "$$" "$maker" 2>/dev/null; then
-        ! kill -0 "$(readlink "$maker")" 2>/dev/null || return 1
-        ln -sfn "$$" "$maker" # the one before was killed
+        # A container's launcher has the same process id at every start.
+        if [ "$(readlink "$maker")" != "$$" ] && kill -0 "$(readlink "$maker")" 2>/dev/null; then
+            failure="process $(readlink "$maker") is still preparing them in $cds" is_busy=true
+            return 1
+        fi
+        ln -sfn "$$" "$maker" || return 1 # the one before was killed
         rm -rf "$cds"/making.*
     fi
 }
@@ -79,7 +178,7 @@ rehearse() { # role, work folder
     wait "$!" || rm -f "$work/command.recording"
     # TERM, so that the server stops as it does in service; what does not stop is killed.
     kill -TERM "$server_pid" 2>/dev/null
-    if [ ! -e "$(archive_of command)" ]; then
+    if [ ! -s "$(archive_of command)" ]; then
         assemble command "$work" &
         command_pid=$!
     fi
@@ -87,7 +186,7 @@ rehearse() { # role, work folder
         kill -0 "$server_pid" 2>/dev/null || break
         sleep 0.1
     done
-    if ! kill -0 "$server_pid" 2>/dev/null; then
+    if [ ! -s "$(archive_of "$role")" ] && ! kill -0 "$server_pid" 2>/dev/null; then
         assemble "$role" "$work" &
         wait "$!" || rm -f "$work/$role.aot" # it may be truncated, which would crash every later start
     fi

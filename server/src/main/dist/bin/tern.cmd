@@ -24,32 +24,26 @@ if not defined TERN_DRIVERS set "TERN_DRIVERS=%TERN_ROOT%\drivers"
 if "%~1"=="prepare" exit /b 0
 set "TERN_ROLE=command"
 if "%~1"=="server" set "TERN_ROLE=server"
-set "TERN_ADAPTED="
-call :ergonomics
 if "%~1"=="server" goto server
 set TERN_OPTIONS="@%TERN_ROOT%\bin\jvm\command.options"
-set "TERN_LIMITS=-Xmx64m -XX:TieredStopAtLevel=1"
-if "%~1"=="sub" set "TERN_LIMITS=-Xmx160m -Xmn96m -XX:SurvivorRatio=4 -XX:TieredStopAtLevel=1"
-if "%~1"=="copy" set "TERN_LIMITS="
-if "%~1"=="restore" set "TERN_LIMITS="
-if "%~1"=="backup" set "TERN_LIMITS=-Xmx512m -Xmn32m"
-if "%~1"=="bench" set "TERN_LIMITS=-Xmx1g"
-rem An initial heap that is meant for the server must not exceed a command's maximum.
-setlocal EnableDelayedExpansion
-set "TERN_ALL=. !TERN_JAVA_OPTS!"
-set "TERN_REST=!TERN_ALL:-Xms=!"
-if not "!TERN_REST!"=="!TERN_ALL!" set "TERN_LIMITS="
-setlocal DisableDelayedExpansion
-set TERN_OPTIONS=%TERN_OPTIONS% %TERN_LIMITS%
+set "TERN_OPTS_HEAP=-Xmx64m -XX:TieredStopAtLevel=1"
+if "%~1"=="sub" set "TERN_OPTS_HEAP=-Xmx160m -Xmn96m -XX:SurvivorRatio=4 -XX:TieredStopAtLevel=1"
+if "%~1"=="copy" set "TERN_OPTS_HEAP="
+if "%~1"=="restore" set "TERN_OPTS_HEAP="
+if "%~1"=="backup" set "TERN_OPTS_HEAP=-Xmx512m -Xmn32m"
+if "%~1"=="bench" set "TERN_OPTS_HEAP=-Xmx1g"
+set TERN_OPTIONS=%TERN_OPTIONS% %TERN_OPTS_HEAP%
 goto run
 
 :server
 if not defined TERN_DIRECT set "TERN_DIRECT=96m"
-set TERN_OPTIONS="@%TERN_ROOT%\bin\jvm\heap.options"
-if defined TERN_HEAP set TERN_OPTIONS=-Xmx%TERN_HEAP%
-set TERN_OPTIONS=%TERN_OPTIONS% "@%TERN_ROOT%\bin\jvm\server.options" -XX:MaxDirectMemorySize=%TERN_DIRECT%
+set TERN_OPTS_HEAP="@%TERN_ROOT%\bin\jvm\heap.options"
+if defined TERN_HEAP set TERN_OPTS_HEAP=-Xmx%TERN_HEAP%
+set TERN_OPTIONS=%TERN_OPTS_HEAP% "@%TERN_ROOT%\bin\jvm\server.options" -XX:MaxDirectMemorySize=%TERN_DIRECT%
 
 :run
+set "TERN_ADAPTED="
+call :ergonomics
 rem Java would lose the characters that are not in the system's code page; variables keep them.
 set TERN_COMMAND_LINE=%*
 rem PowerShell passes a URL without quotes, which cmd cuts at an ampersand. Only cmd's own command line still has all of it.
@@ -62,15 +56,17 @@ rem The URL was cut. Without /b, exit also keeps cmd from running the rest of it
 if %ERRORLEVEL% equ 86 exit 2
 exit /b %ERRORLEVEL%
 
-rem Sets TERN_ADAPTED: the options that adapt those in bin\jvm to a large machine, or to the collector that the user has named.
+rem Sets TERN_ADAPTED: the options that adapt those in bin\jvm to a large machine, or to the user's collector and heap sizes.
 :ergonomics
 setlocal EnableDelayedExpansion
 set "TERN_OPTS_BEFORE=!JAVA_TOOL_OPTIONS! !JDK_JAVA_OPTIONS!"
 set "TERN_OPTS_AFTER=!TERN_JAVA_OPTS! !_JAVA_OPTIONS!"
-rem A command saves the start of a JVM unless the options could name a collector.
+rem A command saves the start of a JVM unless the options could name a collector or a size.
 set "TERN_ALL=!TERN_OPTS_BEFORE! !TERN_OPTS_AFTER!"
 set "TERN_REST=!TERN_ALL:GC=!"
 set "TERN_REST=!TERN_REST:@=!"
+set "TERN_REST=!TERN_REST:-Xm=!"
+set "TERN_REST=!TERN_REST:Size=!"
 set "TERN_REST=!TERN_REST:VMOptionsFile=!"
 if "!TERN_ROLE!!TERN_REST!"=="command!TERN_ALL!" exit /b 0
 setlocal DisableDelayedExpansion

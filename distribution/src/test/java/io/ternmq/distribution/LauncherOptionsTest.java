@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,18 +84,41 @@ class LauncherOptionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"-Xss1m, true", "-Xshare:off, false", "-XX:SharedArchiveFile=own.jsa, false", "@options, false"})
-    void theAotCacheYieldsToTheUsersOwnClassSharing(String option, boolean isUsed) throws IOException {
-        Files.writeString(directory.resolve("options"), "-Xshare:off\n");
-        Path cache = Files.createDirectory(directory.resolve("cache"));
-        Files.writeString(
-                cache.resolve("made-in"),
-                Packages.ROOT.resolve("server/target/dist").toRealPath() + "\n");
-        Files.writeString(cache.resolve("command-" + System.getProperty("java.version") + ".aot"), "the JVM skips it");
+    @CsvSource(delimiter = '|', textBlock = """
+            # command | variable                                    | later options | initial | heap
+            version | JAVA_TOOL_OPTIONS=-Xms1g -Xmx1g               |          |  64 |   64
+            version | JDK_JAVA_OPTIONS=-XX:MinHeapSize=256m         |          |  64 |   64
+            version | JDK_JAVA_OPTIONS=@large                       |          |  64 |   64
+            version | JAVA_TOOL_OPTIONS=-Xmn512m -Xms1g             |          |  64 |   64
+            version | _JAVA_OPTIONS=-Xms256m                        |          | 256 |  256
+            version | TERN_JAVA_OPTS=-XX:InitialHeapSize=256m       |          | 256 |  256
+            version | _JAVA_OPTIONS=-XX:SoftMaxHeapSize=256m -Xms8m |          |   8 |  256
+            sub     | _JAVA_OPTIONS=-Xms8m -Xmx64m                  |          |   8 |   64
+            restore | JAVA_TOOL_OPTIONS=-Xms1g -Xmx1g               | -Xmx256m | 256 |  256
+            server  | TERN_HEAP=256m                                | -Xms512m | 512 |  512
+            server  | JAVA_TOOL_OPTIONS=-Xms1g                      | -Xmx256m |  48 |  256
+            server  | _JAVA_OPTIONS=-XX:MinHeapSize=64m             | -Xmx256m |  64 |  256
+            """)
+    void theLaterOfTwoContradictingHeapSizesWins(
+            String command, String variable, String laterOptions, long initialMib, long heapMib) throws IOException {
+        Files.writeString(directory.resolve("large"), "-Xms1g\n");
 
-        String flags = launch("version", "TERN_CACHE=" + cache, option).succeeds();
+        String flags = launch(command, variable, Objects.requireNonNullElse(laterOptions, ""))
+                .succeeds();
 
-        assertThat(flags.contains(cache.toString())).isEqualTo(isUsed);
+        assertThat(List.of("InitialHeapSize", "MaxHeapSize"))
+                .map(name -> Long.parseLong(flag(flags, name)) >> 20)
+                .containsExactly(initialMib, heapMib);
+    }
+
+    @Test
+    void theJvmsWarningsStayOutOfACommandsResult() throws IOException {
+        String tern = Packages.ROOT.resolve("server/target/dist/bin/tern").toString();
+        Map<String, String> variables = Map.of("TERN_CACHE", "/dev/null", "_JAVA_OPTIONS", "-Xms8m -Xmn32m");
+
+        assertThat(Program.start(directory, variables, List.of("sh", "-c", "\"$0\" version 2>/dev/null", tern))
+                        .succeeds())
+                .startsWith("TernMQ");
     }
 
     @Test

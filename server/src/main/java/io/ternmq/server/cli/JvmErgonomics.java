@@ -53,7 +53,7 @@ public final class JvmErgonomics {
     /**
      * Prints the options on one line. The launcher renames the variables that every JVM reads, so that this JVM starts
      * none of the user's agents: {@code TERN_OPTS_BEFORE} has the options that precede the launcher's own, and
-     * {@code TERN_OPTS_AFTER} those that follow them.
+     * {@code TERN_OPTS_AFTER} those that follow them. {@code TERN_OPTS_HEAP} has the launcher's own heap sizes.
      *
      * @param arguments the role: {@code command}, {@code server} or {@code node}
      */
@@ -62,7 +62,13 @@ public final class JvmErgonomics {
                 userFlags(System.getenv()),
                 Runtime.getRuntime().availableProcessors(),
                 ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getTotalMemorySize());
-        System.out.println(String.join(" ", ergonomics.options(arguments[0])));
+        List<JvmFlags> sources = new ArrayList<>();
+        for (String variable : List.of("TERN_OPTS_BEFORE", "TERN_OPTS_HEAP", "TERN_OPTS_AFTER")) {
+            sources.add(new JvmFlags(System.getenv().getOrDefault(variable, "")));
+        }
+        List<String> options = ergonomics.options(arguments[0]);
+        options.addAll(HeapSizes.corrections(sources));
+        System.out.println(String.join(" ", options));
     }
 
     private static JvmFlags userFlags(Map<String, String> variables) throws IOException {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -19,6 +20,11 @@ final class JvmFlags {
     private static final Pattern FILE = Pattern.compile("(?:@|-XX:VMOptionsFile=)(.+)");
     private static final Pattern SWITCH = Pattern.compile("-XX:([+-])(\\w+)");
     private static final Pattern ASSIGNMENT = Pattern.compile("-XX:(\\w+)=(.*)");
+    private static final Pattern SIZE = Pattern.compile("(-Xm[xsn])(.*)");
+    private static final Map<String, List<String>> SIZE_FLAGS = Map.of(
+            "-Xmx", List.of("MaxHeapSize"),
+            "-Xms", List.of("InitialHeapSize", "MinHeapSize"),
+            "-Xmn", List.of("NewSize", "MaxNewSize"));
     private static final Pattern NUMBER = Pattern.compile("(\\d+(?:\\.\\d+)?)([kmgt]?)");
     /** An argument file may name an options file, which may name no other. */
     private static final int FILE_DEPTH_MAX = 2;
@@ -32,14 +38,12 @@ final class JvmFlags {
     private void parse(String options, int depth) throws IOException {
         Matcher next = OPTION.matcher(options);
         while (next.find()) {
-            String option = next.group()
-                    .replaceAll("[\"']", "")
-                    .replaceFirst("^-Xmx", "-XX:MaxHeapSize=")
-                    .replaceFirst("^-Xms", "-XX:InitialHeapSize=")
-                    .replaceFirst("^-Xmn", "-XX:MaxNewSize=");
+            String option = next.group().replaceAll("[\"']", "");
             Matcher parts = SWITCH.matcher(option);
             if (parts.matches()) {
                 values.put(parts.group(2), parts.group(1));
+            } else if (parts.usePattern(SIZE).matches()) {
+                SIZE_FLAGS.getOrDefault(parts.group(1), List.of()).forEach(flag -> values.put(flag, parts.group(2)));
             } else if (parts.usePattern(FILE).matches()) {
                 parseFile(new File(parts.group(1)), depth + 1);
             } else if (parts.usePattern(ASSIGNMENT).matches()) {
