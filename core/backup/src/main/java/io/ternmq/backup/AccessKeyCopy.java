@@ -6,6 +6,7 @@ import io.ternmq.broker.account.Authentication;
 import io.ternmq.protocol.access.SecretKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyFactory;
@@ -26,7 +27,7 @@ public final class AccessKeyCopy {
     private AccessKeyCopy() {}
 
     /** Returns the key; empty if the store has no intact copy. */
-    public static byte[] read(BackupStore store, String fingerprint) {
+    public static byte[] read(BackupStore store, String fingerprint) throws IOException {
         if (!store.isEncrypted() || fingerprint.isEmpty()) {
             return new byte[0];
         }
@@ -36,23 +37,35 @@ public final class AccessKeyCopy {
                             && Authentication.keyFingerprint(key).equals(fingerprint)
                     ? key
                     : new byte[0];
-        } catch (IOException missing) {
+        } catch (NoSuchFileException missing) {
             return new byte[0];
+        }
+    }
+
+    /** Returns whether an intact copy can be read now. */
+    static boolean isIn(BackupStore store, String fingerprint) {
+        try {
+            return read(store, fingerprint).length > 0;
+        } catch (IOException unreadable) {
+            return false;
         }
     }
 
     /** Stores the key if the store is encrypted and lacks it. Needs the lock. */
     static void write(BackupAdmin source, BackupStore store, String fingerprint) throws IOException {
-        if (!store.isEncrypted() || fingerprint.isEmpty() || read(store, fingerprint).length > 0) {
+        if (!store.isEncrypted() || fingerprint.isEmpty() || isIn(store, fingerprint)) {
             return;
         }
         byte[] key = fetch(source);
         if (key.length > 0) {
+            if (!Authentication.keyFingerprint(key).equals(fingerprint)) {
+                throw new IOException("the server's access.key was replaced during the backup; take it again");
+            }
             store.put(name(fingerprint), key, key.length);
         }
     }
 
-    /** Returns the server's key; empty if the server does not give it out. */
+    /** Returns the server's key; empty if the server is too old to give it out, or does not have it. */
     public static byte[] fetch(BackupAdmin source) throws IOException {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
@@ -60,7 +73,10 @@ public final class AccessKeyCopy {
             KeyPair pair = generator.generateKeyPair();
             byte[] wrapped = source.wrappedAccessKey(pair.getPublic().getEncoded());
             return cipher(Cipher.DECRYPT_MODE, pair.getPrivate()).doFinal(wrapped);
-        } catch (AdminException olderOrWithoutKey) {
+        } catch (AdminException rejection) {
+            if (rejection.kind() != AdminException.Kind.INVALID) {
+                throw new IOException("cannot copy access.key: " + rejection.detail(), rejection);
+            }
             // The log is worth saving anyway. The backup's summary reports that it needs the key.
             return new byte[0];
         } catch (GeneralSecurityException e) {

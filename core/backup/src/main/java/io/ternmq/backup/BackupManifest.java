@@ -305,7 +305,7 @@ record BackupManifest(
                 pieces().mapToLong(BackupPiece::bytes).sum(),
                 copiedBytes,
                 shards.stream().anyMatch(ShardImage::isCorrupt),
-                !keyFingerprint.isEmpty() && AccessKeyCopy.read(store, keyFingerprint).length == 0,
+                !keyFingerprint.isEmpty() && !AccessKeyCopy.isIn(store, keyFingerprint),
                 history().name(),
                 isDamaged);
     }

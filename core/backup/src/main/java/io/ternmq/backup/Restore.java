@@ -206,7 +206,7 @@ public final class Restore {
     }
 
     /** Returns the key for secrets that an encrypted backup includes; empty if it has none. */
-    public byte[] includedKey() {
+    public byte[] includedKey() throws IOException {
         return AccessKeyCopy.read(store, manifest.keyFingerprint());
     }
 

@@ -3,8 +3,13 @@ package io.ternmq.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.BackupAdmin;
+import io.ternmq.broker.account.Authentication;
+import io.ternmq.protocol.access.SecretKeys;
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,6 +73,40 @@ class EncryptedStoreTest {
         assertThat(store.list("")).isEqualTo(Map.of("one", (long) length));
         store.delete(List.of("one"));
         assertThat(store.list("")).isEmpty();
+    }
+
+    @Test
+    void aPassingErrorFailsTheCopyOfTheAccessKeyInsteadOfLeavingItOut() throws IOException {
+        byte[] key = new byte[SecretKeys.KEY_BYTES];
+        String fingerprint = Authentication.keyFingerprint(key);
+        BackupStore store = store("key");
+        try (Closeable lock = store.lock()) {
+            for (AdminException.Kind kind : List.of(AdminException.Kind.BUSY, AdminException.Kind.UNAVAILABLE)) {
+                BackupAdmin failing = server(publicKey -> {
+                    throw new AdminException(kind, "no-leader", "an election is running");
+                });
+                assertThatThrownBy(() -> AccessKeyCopy.write(failing, store, fingerprint))
+                        .hasMessage("cannot copy access.key: an election is running");
+            }
+            BackupAdmin server = server(publicKey -> AccessKeyCopy.wrap(key, publicKey));
+            assertThatThrownBy(() -> AccessKeyCopy.write(server, store, "of another key"))
+                    .hasMessageContaining("was replaced");
+            AccessKeyCopy.write(server, store, fingerprint);
+        }
+        assertThat(AccessKeyCopy.read(store, fingerprint)).isEqualTo(key);
+        assertThat(AccessKeyCopy.read(store, "of another key")).isEmpty();
+
+        Path copy = file("access-");
+        Files.delete(copy);
+        Files.createDirectory(copy);
+        assertThatThrownBy(() -> AccessKeyCopy.read(store, fingerprint)).isInstanceOf(IOException.class);
+    }
+
+    private static BackupAdmin server(UnaryOperator<byte[]> wrappedAccessKey) {
+        return (BackupAdmin) Proxy.newProxyInstance(
+                BackupAdmin.class.getClassLoader(),
+                new Class<?>[] {BackupAdmin.class},
+                (proxy, method, arguments) -> wrappedAccessKey.apply((byte[]) arguments[0]));
     }
 
     @Test

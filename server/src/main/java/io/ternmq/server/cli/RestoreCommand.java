@@ -235,7 +235,7 @@ final class RestoreCommand extends QueueCommand {
         return fields;
     }
 
-    private byte[] key(Restore restore) {
+    private byte[] key(Restore restore) throws IOException {
         if (keyFile == null) {
             if (restore.backup().needsKey() && !isWithoutKey) {
                 throw new UsageException("--key: missing (expected: the old server's access.key, which encrypts the"

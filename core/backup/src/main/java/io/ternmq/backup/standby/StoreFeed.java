@@ -186,7 +186,7 @@ final class StoreFeed extends Feed {
     }
 
     @Override
-    byte[] accessKey(String fingerprint) {
+    byte[] accessKey(String fingerprint) throws IOException {
         return AccessKeyCopy.read(store, fingerprint);
     }
 
