@@ -15,7 +15,6 @@ import java.util.function.Supplier;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.SdkSystemSetting;
@@ -28,8 +27,8 @@ import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.model.Credentials;
 
 /**
- * Gets credentials through AWS' SDK: from EC2's instance metadata service (IMDSv2), from AWS STS, or from its default
- * sources. For the first two, each call has a provider of its own, because {@link TemporaryCredentials} is the cache.
+ * Gets credentials through AWS' SDK: from EC2's instance metadata service (IMDSv2), or from AWS STS. Each call has a
+ * provider of its own, because {@link TemporaryCredentials} is the cache.
  */
 final class CredentialsIssuer {
     private static final String ROLE = "AWS_ROLE_ARN";
@@ -42,12 +41,6 @@ final class CredentialsIssuer {
 
     CredentialsIssuer(String endpoint) {
         this.origin = endpoint.replaceFirst("/$", "");
-    }
-
-    /** Finds credentials where AWS' own tools do. The provider caches them, and stays with the source that it found. */
-    static S3Credentials.Source defaultChain() {
-        var chain = DefaultCredentialsProvider.builder().build();
-        return () -> convert(resolve("AWS' default sources", chain::resolveCredentials));
     }
 
     /** The SDK repeats a failed request to STS, but not this one. */
@@ -132,14 +125,14 @@ final class CredentialsIssuer {
                                 "credentials: the response of " + origin + " has no valid Expiration")));
     }
 
-    private static S3Credentials convert(AwsCredentials keys) throws IOException {
+    static S3Credentials convert(AwsCredentials keys) throws IOException {
         String token = keys instanceof AwsSessionCredentials session ? session.sessionToken() : "";
         S3Credentials.requirePrintable("the issued key", keys.accessKeyId());
         S3Credentials.requirePrintable("the issued token", token);
         return new S3Credentials(keys.accessKeyId(), keys.secretAccessKey(), token);
     }
 
-    private static AwsCredentials resolve(String source, Supplier<AwsCredentials> request) throws IOException {
+    static <T> T resolve(String source, Supplier<T> request) throws IOException {
         try {
             return request.get();
         } catch (RuntimeException failed) { // not passed on as the cause, which may quote a secret

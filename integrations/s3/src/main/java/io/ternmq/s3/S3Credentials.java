@@ -37,7 +37,7 @@ record S3Credentials(String accessKey, String secretKey, String token) {
         if (file == null && profile == null) {
             return address.isAtAmazon()
                             && environment.getOrDefault(ACCESS_KEY, "").isEmpty()
-                    ? CredentialsIssuer.defaultChain()
+                    ? new ConfiguredCredentials()
                     : () -> of(environment, "the environment, or in the file that ?credentials=FILE names");
         }
         Path path = Path.of(

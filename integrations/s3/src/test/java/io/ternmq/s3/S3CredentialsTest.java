@@ -132,8 +132,9 @@ class S3CredentialsTest {
         MockBucket.respond(call, 200, """
                 <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
                 <AccessKeyId>key-%s</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>
-                <Expiration>%s</Expiration>
-                </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>""".formatted(form.substring(start.length()), expiration()));
+                <Expiration>%s</Expiration></Credentials>
+                <AssumedRoleUser><Arn>arn:aws:sts::123456789012:assumed-role/backup/ternmq</Arn></AssumedRoleUser>
+                </AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>""".formatted(form.substring(start.length()), expiration()));
     }
 
     private String auth(String kind) {
@@ -277,6 +278,39 @@ class S3CredentialsTest {
         assertThatThrownBy(S3Credentials.source(AMAZON, Map.of(), nowMs::get)::get)
                 .hasMessageContaining("not found")
                 .hasMessageNotContaining("hunter2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"web identity", "profile", "container"})
+    void aConfiguredSourceThatFailsIsAskedAgainInsteadOfTheInstance(String kind) throws IOException {
+        nowMs.set(Instant.now().toEpochMilli()); // the SDK has its own clock
+        Path token = Files.writeString(folder.resolve("token"), "rejected");
+        Path profile = Files.writeString(folder.resolve("profile"), "[default]\nregion = eu-west-1\n");
+        System.setProperty("aws.sharedCredentialsFile", profile.toString());
+        System.setProperty("aws.endpointUrlSts", origin());
+        System.setProperty("aws.region", "eu-west-1");
+        switch (kind) {
+            case "web identity" -> {
+                System.setProperty("aws.webIdentityTokenFile", token.toString());
+                System.setProperty("aws.roleArn", "arn:role/backup");
+                System.setProperty("aws.roleSessionName", "ternmq");
+            }
+            case "profile" -> Files.writeString(profile, """
+                    [default]
+                    role_arn = arn:role/backup
+                    role_session_name = ternmq
+                    web_identity_token_file = %s
+                    """.formatted(token));
+            default -> {
+                System.setProperty("aws.containerCredentialsFullUri", origin() + "/v1/credentials");
+                System.setProperty("aws.containerAuthorizationTokenFile", token.toString());
+            }
+        }
+        S3Credentials.Source source = S3Credentials.source(AMAZON, Map.of(), nowMs::get);
+
+        assertThatThrownBy(source::get).hasMessageContaining(kind);
+        Files.writeString(token, "valid-back");
+        assertThat(source.get().accessKey()).endsWith("back");
     }
 
     @Test
