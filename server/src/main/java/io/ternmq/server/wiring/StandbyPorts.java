@@ -14,17 +14,18 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.LengthFieldPrepender;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
-import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.MetricsSnapshot;
@@ -49,8 +50,8 @@ import io.ternmq.protocol.remoting.RemotingFrameDecoder;
 import io.ternmq.protocol.remoting.RemotingFrameEncoder;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.protocol.remoting.WireLimits;
 import io.ternmq.remoting.RemotingSettings;
-import io.ternmq.remoting.connection.RemotingLimits;
 import io.ternmq.server.settings.HttpPlan;
 import io.ternmq.server.settings.NodePlan;
 import io.ternmq.server.settings.ShardPlan;
@@ -79,8 +80,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The ports of a standby. They serve its status and metrics, and reject everything else with the reason. Each response
- * ends the connection, so that a client tries its next address. Nothing here can reach the data, so nothing needs a
- * login.
+ * ends the connection, so that a client tries its next address. A request's body is discarded as it arrives, and the
+ * connection ends only after it, because a reset would reach a client that still sends before the response does.
+ * Nothing here can reach the data, so nothing needs a login.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write only ends a connection that ends anyway
 public final class StandbyPorts implements AutoCloseable {
@@ -91,8 +93,14 @@ public final class StandbyPorts implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 128;
 
     private static final int CONNECTION_SECONDS_MAX = 10;
-    /** Limits what all connections together can make the standby buffer. */
+    /** Limits what a connection of Kafka or MQTT can make the standby buffer. Their first request holds no message. */
     private static final int REQUEST_BYTES_MAX = 64 * 1024;
+
+    /** The body of a frame that is larger than the largest header is skipped. */
+    private static final WireLimits REMOTING_LIMITS = new WireLimits(
+            WireLimits.DEFAULT.headerBytesMax() + Integer.BYTES,
+            WireLimits.DEFAULT.headerBytesMax(),
+            WireLimits.DEFAULT.fieldCountMax());
 
     private static final int MQTT_3_UNAVAILABLE = 3;
     private static final int MQTT_5_UNAVAILABLE = 0x88;
@@ -212,7 +220,7 @@ public final class StandbyPorts implements AutoCloseable {
         });
         boolean isLoopback = channel.remoteAddress() instanceof InetSocketAddress from
                 && from.getAddress().isLoopbackAddress();
-        channel.pipeline().addLast(detector.newHandler(isLoopback, any -> true), new RequestLimit());
+        channel.pipeline().addLast(detector.newHandler(isLoopback, any -> true));
         protocol.accept(channel.pipeline());
         channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
             @Override
@@ -220,19 +228,6 @@ public final class StandbyPorts implements AutoCloseable {
                 context.close();
             }
         });
-    }
-
-    private static final class RequestLimit extends ChannelInboundHandlerAdapter {
-        private long bytes;
-
-        @Override
-        public void channelRead(ChannelHandlerContext context, Object message) {
-            bytes += ((ByteBuf) message).readableBytes();
-            context.fireChannelRead(message);
-            if (bytes > REQUEST_BYTES_MAX) {
-                context.close();
-            }
-        }
     }
 
     private static void on(ChannelPipeline pipeline, BiConsumer<ChannelHandlerContext, Object> handler) {
@@ -248,26 +243,48 @@ public final class StandbyPorts implements AutoCloseable {
         context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
     }
 
+    /** Leaves closing to the client, or to the connection's deadline. */
+    private static void respondBeforeTheEnd(ChannelHandlerContext context, Object response) {
+        context.writeAndFlush(response).addListener(written -> ((DuplexChannel) context.channel()).shutdownOutput());
+    }
+
     private void serveRemoting(ChannelPipeline pipeline) {
-        on(pipeline.addLast(new RemotingFrameDecoder(RemotingLimits.DEFAULT.wire())), (context, message) -> {
-            if (message instanceof RemotingFrame request) {
-                ByteBuf response = context.alloc().buffer();
-                var encoder = new RemotingFrameEncoder();
-                if (request.code() == RequestCode.TERN_STANDBY_STATUS) {
-                    byte[] body = publicStatus(status.get()).getBytes(StandardCharsets.UTF_8);
-                    encoder.beginResponse(request.format(), request.opaque(), ResponseCode.SUCCESS, null)
-                            .end(response, body.length);
-                    response.writeBytes(body);
-                } else {
-                    encoder.beginResponse(
-                                    request.format(), request.opaque(), ResponseCode.SERVICE_NOT_AVAILABLE, REASON)
-                            .field(OtherSite.SENT_AWAY, true)
-                            .end(response, 0);
-                }
+        var frames = new RemotingFrameDecoder(REMOTING_LIMITS, Integer.MAX_VALUE);
+        pipeline.addLast(frames, new SimpleChannelInboundHandler<RemotingFrame>() {
+            private boolean hasResponded;
+
+            @Override
+            protected void channelRead0(ChannelHandlerContext context, RemotingFrame request) {
+                context.write(response(context, request));
                 request.release();
-                respond(context, response);
+                hasResponded = true;
+            }
+
+            @Override
+            public void channelReadComplete(ChannelHandlerContext context) {
+                context.flush();
+                if (!context.channel().isWritable()) { // the client reads no responses
+                    context.close();
+                } else if (hasResponded && frames.isBetweenFrames()) {
+                    respond(context, Unpooled.EMPTY_BUFFER);
+                }
             }
         });
+    }
+
+    private ByteBuf response(ChannelHandlerContext context, RemotingFrame request) {
+        ByteBuf response = context.alloc().buffer();
+        var encoder = new RemotingFrameEncoder();
+        if (request.code() == RequestCode.TERN_STANDBY_STATUS) {
+            byte[] body = publicStatus(status.get()).getBytes(StandardCharsets.UTF_8);
+            encoder.beginResponse(request.format(), request.opaque(), ResponseCode.SUCCESS, null)
+                    .end(response, body.length);
+            return response.writeBytes(body);
+        }
+        encoder.beginResponse(request.format(), request.opaque(), ResponseCode.SERVICE_NOT_AVAILABLE, REASON)
+                .field(OtherSite.SENT_AWAY, true)
+                .end(response, 0);
+        return response;
     }
 
     /** An error could carry the reason, but a client tries its next address only if it cannot connect. */
@@ -309,14 +326,23 @@ public final class StandbyPorts implements AutoCloseable {
 
     /** Answers CONNECT as soon as its protocol level has arrived. */
     private static final class MqttRejection extends ByteToMessageDecoder {
+        private boolean hasResponded;
+
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+            if (hasResponded) { // a will, or messages that a client sends without waiting
+                in.skipBytes(in.readableBytes());
+                return;
+            }
             int at = in.readerIndex() + 1;
             while (at < in.writerIndex() && in.getByte(at) < 0) {
                 at++; // the remaining length
             }
             int levelAt = at + 3 <= in.writerIndex() ? at + 3 + in.getUnsignedShort(at + 1) : Integer.MAX_VALUE;
             if (levelAt >= in.writerIndex()) {
+                if (in.readableBytes() > REQUEST_BYTES_MAX) {
+                    context.close();
+                }
                 return;
             }
             ByteBuf ack = context.alloc().buffer().writeByte(0x20);
@@ -333,14 +359,24 @@ public final class StandbyPorts implements AutoCloseable {
                 ack.writeByte(2).writeByte(0).writeByte(MQTT_3_UNAVAILABLE);
             }
             in.skipBytes(in.readableBytes());
-            respond(context, ack);
+            hasResponded = true;
+            respondBeforeTheEnd(context, ack);
         }
     }
 
     private void serveHttp(ChannelPipeline pipeline) {
-        on(pipeline.addLast(new HttpServerCodec(), new HttpObjectAggregator(REQUEST_BYTES_MAX)), (context, message) -> {
-            if (message instanceof FullHttpRequest request) {
-                respond(context, response(request.uri().replaceFirst("\\?.*", "")));
+        on(pipeline.addLast(new HttpServerCodec()), (context, message) -> {
+            if (message instanceof HttpRequest request) {
+                context.writeAndFlush(response(request.uri().replaceFirst("\\?.*", "")));
+            }
+            if (!context.channel().isWritable()) { // the client reads no responses
+                context.close();
+            } else if (message instanceof LastHttpContent last) {
+                if (last.decoderResult().isSuccess()) {
+                    respond(context, Unpooled.EMPTY_BUFFER);
+                } else { // as with oversized headers; the decoder discards the rest
+                    respondBeforeTheEnd(context, Unpooled.EMPTY_BUFFER);
+                }
             }
         });
     }

@@ -1,6 +1,7 @@
 package io.ternmq.backup.standby;
 
 import io.ternmq.admin.BackupAdmin.Site;
+import io.ternmq.admin.HealthProblem;
 import io.ternmq.backup.BackupWriter;
 import io.ternmq.backup.Fence;
 import io.ternmq.backup.SiteTiming;
@@ -113,6 +114,9 @@ public final class Promotion {
         }
         readiness.copy().checkKey(new byte[0]);
         requireForce(readiness.copy().lacksKey() ? Readiness.LACKS_KEY : "");
+        if (!readiness.isFencedByThis()) { // afterwards, a site that only delivers is better than none
+            requireForce(readiness.fullDisk().map(HealthProblem::detail).orElse(""));
+        }
         if (mode == Mode.PLANNED && progress.completeMs() == completeMsBefore && !readiness.isFencedByThis()) {
             if (progress.isSilent() || elapsedMs(phaseNs) > PATIENCE_MS) {
                 throw new IOException("not promoted, and nothing has changed: the first site writes no rounds. If it is"

@@ -1,10 +1,15 @@
 package io.ternmq.backup.standby;
 
 import io.ternmq.admin.BackupAdmin.Site;
+import io.ternmq.admin.HealthProblem;
+import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.backup.Fence;
 import io.ternmq.node.admin.local.StandbyLevel;
+import io.ternmq.shard.ShardLog;
 import java.util.Collection;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What would fail a promotion, as far as the standby has seen. The status and the promotion both ask here, so they
@@ -13,7 +18,12 @@ import java.util.Objects;
 record Readiness(CurrentCopy copy, SiteFollower follower, Feed feed) {
     static final String LACKS_KEY = "the standby lacks the first site's access.key; copy it into the data directory";
 
-    /** Returns what only a forced promotion overcomes, apart from the key; empty for nothing. */
+    private static final long MIB = 1024 * 1024;
+
+    /** What each shard of a starting server preallocates for its log and its indexes, before it accepts a send. */
+    private static final long START_BYTES = 16 * MIB;
+
+    /** Returns what only a forced promotion overcomes, apart from the key and the disk; empty for nothing. */
     String obstacle() {
         StandbyCopy current = copy.peek();
         String later = follower.source().laterHistory();
@@ -37,6 +47,29 @@ record Readiness(CurrentCopy copy, SiteFollower follower, Feed feed) {
                     + later;
         }
         return "";
+    }
+
+    /** Returns the problem if the promoted site would reject every send for lack of space. */
+    Optional<HealthProblem> fullDisk() {
+        StandbyCopy current = copy.peek();
+        if (current == null) {
+            return Optional.empty();
+        }
+        return current.logs().stream()
+                .map(ShardLog::log)
+                .flatMap(log -> {
+                    long freeBytes = log.diskSpace().usableBytes();
+                    long neededBytes = log.reservedBytes() + current.logs().size() * START_BYTES;
+                    return freeBytes >= neededBytes
+                            ? Stream.empty()
+                            : Stream.of(ProblemKind.DISK_FULL.at(
+                                    "",
+                                    "the standby's disk has " + freeBytes / MIB
+                                            + " MiB free, so it could accept no send (expected: at least "
+                                            + Math.ceilDiv(neededBytes, MIB)
+                                            + " MiB; free some space, or enlarge the disk)"));
+                })
+                .findFirst();
     }
 
     /** Returns the site that has fenced the copy's; empty for none. */

@@ -74,6 +74,7 @@ public final class Standby implements AutoCloseable {
             CopyProgress progress,
             String reason,
             boolean lacksKey,
+            Optional<HealthProblem> fullDisk,
             boolean isSpare) {}
 
     private Standby(Feed feed, SiteChange change, Surroundings surroundings) throws IOException {
@@ -84,7 +85,8 @@ public final class Standby implements AutoCloseable {
         this.copy = new CurrentCopy(change, surroundings.key, surroundings.clock);
         this.follower = new SiteFollower(copy, feed, workers, surroundings.clock.time(), surroundings.nanoClock);
         this.readiness = new Readiness(copy, follower, feed);
-        this.snapshot = new Snapshot(follower.phase(), copy.timeMs(), follower.progress(), "", false, false);
+        this.snapshot =
+                new Snapshot(follower.phase(), copy.timeMs(), follower.progress(), "", false, Optional.empty(), false);
     }
 
     /**
@@ -175,7 +177,8 @@ public final class Standby implements AutoCloseable {
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining("; "));
         boolean isSpare = !readiness.senior(surroundings.clock.time()).isEmpty();
-        snapshot = new Snapshot(phase, copy.timeMs(), follower.progress(), reason, copy.lacksKey(), isSpare);
+        snapshot = new Snapshot(
+                phase, copy.timeMs(), follower.progress(), reason, copy.lacksKey(), readiness.fullDisk(), isSpare);
     }
 
     /** Waits until there is something to do, but at most the pause that {@link #step} has returned. */
@@ -214,6 +217,7 @@ public final class Standby implements AutoCloseable {
         if (now.lacksKey) {
             problems.add(ProblemKind.KEY_MISMATCH.at("", Readiness.LACKS_KEY));
         }
+        now.fullDisk.ifPresent(problems::add);
         return new StandbyStatus(feed.location(), state(now, problems.isEmpty()), now.dataTimeMs, lagMs, problems);
     }
 

@@ -59,6 +59,11 @@ public final class RemotingFrameDecoder extends ByteToMessageDecoder {
         return actualReadableBytes();
     }
 
+    /** Returns whether the last frame has arrived whole, also a skipped body. Call only on the connection's event loop. */
+    public boolean isBetweenFrames() {
+        return toSkip == 0 && unparsedBytes() == 0;
+    }
+
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
         if (malformed) {

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +37,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class StandbyTest {
+    /** More than a server accepts, and than the sockets buffer. */
+    private static final int LARGE_BYTES = 16 << 20;
+
     @TempDir
     private Path folder;
 
@@ -331,6 +335,23 @@ class StandbyTest {
             assertThat(exchange(port - 3, "GET /api/v1/topics HTTP/1.1\r\n\r\n"))
                     .contains("503", "is a standby");
             assertThat(exchange(port - 4, "\u0010\r\0\4MQTT\5\2\0\0\0\0\0")).contains("is a standby");
+            String large = "x".repeat(LARGE_BYTES);
+            String post = "POST /api/v1/topics/orders/messages HTTP/1.1\r\n";
+            for (String rest : List.of(
+                    "Content-Length: " + LARGE_BYTES + "\r\n\r\n" + large,
+                    "Content-Length: " + LARGE_BYTES + "\r\nExpect: 100-continue\r\n\r\n" + large,
+                    "Transfer-Encoding: chunked\r\n\r\n%x\r\n%s\r\n0\r\n\r\n".formatted(LARGE_BYTES, large),
+                    "Tern-Key: " + large + "\r\n\r\n")) {
+                assertThat(exchange(port - 3, post + rest))
+                        .startsWith("HTTP/1.1 503")
+                        .contains("is a standby");
+            }
+            assertThat(exchange(port - 4, "\u0010\r\0\4MQTT\5\2\0\0\0\0\0" + large))
+                    .contains("is a standby");
+            for (int bodyBytes : new int[] {100_000, LARGE_BYTES}) {
+                assertThat(exchange(port, remotingSend(large.substring(0, bodyBytes))))
+                        .contains("is a standby");
+            }
             // ApiVersions 0 with the correlation id 9 gets BROKER_NOT_AVAILABLE.
             assertThat(exchange(port - 5, "\0\0\0\n\0\22\0\0\0\0\0\t\0\0")).isEqualTo("\0\0\0\n\0\0\0\t\0\b\0\0\0\0");
             ManagedChannel grpc = NettyChannelBuilder.forAddress(
@@ -349,6 +370,37 @@ class StandbyTest {
                     .isOne();
             assertThat(tern.err()).contains("is a standby");
             assertThatThrownBy(() -> ServerFixture.start(data)).hasMessageContaining("belongs to a standby");
+        }
+    }
+
+    private static String remotingSend(String body) {
+        String header = "{\"code\":310,\"opaque\":1,\"flag\":0}";
+        byte[] lengths = ByteBuffer.allocate(2 * Integer.BYTES)
+                .putInt(Integer.BYTES + header.length() + body.length())
+                .putInt(header.length())
+                .array();
+        return new String(lengths, StandardCharsets.ISO_8859_1) + header + body;
+    }
+
+    @Test
+    void aStandbyWithoutRoomForASendIsStalledAndFencesNothingUnlessItIsForced() throws Exception {
+        long diskMib = Files.getFileStore(folder).getTotalSpace() >> 20;
+        try (var second = new InProcessStandby(
+                        folder.resolve("b"),
+                        folder.resolve("store"),
+                        continuous("log.reserve-size=" + diskMib + "MiB"));
+                var first = ServerFixture.start(folder.resolve("a"), continuous())) {
+            DocumentedCluster.patiently().untilAsserted(() -> {
+                assertThat(second.run("status")).isOne();
+                assertThat(second.output()).contains("stalled", "disk-full").doesNotContain("standby-behind");
+            });
+            for (String options : List.of(" --planned", "")) {
+                assertThat(second.run("promote" + options)).isOne();
+                assertThat(second.output()).contains("nothing has changed", "could accept no send");
+            }
+            var _ = send(first, "accepted");
+
+            var _ = second.promote(" --force");
         }
     }
 
