@@ -21,11 +21,14 @@ public final class ClientCommands {
     }
 
     public int run(List<String> words) {
+        return context.console().finish(execute(words));
+    }
+
+    private int execute(List<String> words) {
         List<String> arguments = GomqctlWords.translate(words);
         boolean isDatabase = DatabaseUrl.isSelectedBy(arguments);
         if (isDatabase && !arguments.isEmpty() && CommandTree.ONLY_FOR_SERVERS.contains(arguments.get(0))) {
             context.err().println("tern " + arguments.get(0) + ": only for a server, and the queue is in a database");
-            context.err().flush();
             return ExitStatus.USAGE;
         }
         CommandLine line = new CommandTree(context, isDatabase).commandLine(arguments);
@@ -34,12 +37,9 @@ public final class ClientCommands {
                 .setUsageHelpAutoWidth(true)
                 .setParameterExceptionHandler(this::reportUsageError)
                 .setExecutionExceptionHandler(this::reportFailure);
-        int status = unknownCommand(line, arguments)
+        return unknownCommand(line, arguments)
                 .map(unknown -> reportUsageError(unknown, arguments.toArray(String[]::new)))
                 .orElseGet(() -> line.execute(arguments.toArray(String[]::new)));
-        context.out().flush();
-        context.err().flush();
-        return status;
     }
 
     /**

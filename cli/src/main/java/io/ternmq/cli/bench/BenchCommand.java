@@ -74,17 +74,19 @@ final class BenchCommand extends QueueCommand {
     @Override
     public Integer call() throws InterruptedException {
         BenchPlan plan = plan();
-        try (var signal = new StopSignal();
+        try (var signal = new StopSignal(context.console());
                 TernMQ queue = open()) {
             if (queue.admin().topic(topic).isEmpty()) {
                 queue.admin().putTopic(topic, NEW_TOPIC_QUEUES);
             }
+            signal.setExitStatus(ExitStatus.FAILED); // until there is a result
             var load = new BenchLoad(context, plan, this::open);
             signal.onStop(load::stop);
             BenchResult result = load.run();
             print(plan, result);
-            context.out().flush();
-            return result.errorCount() == 0 ? ExitStatus.OK : ExitStatus.FAILED;
+            int status = result.errorCount() == 0 ? ExitStatus.OK : ExitStatus.FAILED;
+            signal.setExitStatus(status);
+            return status;
         }
     }
 

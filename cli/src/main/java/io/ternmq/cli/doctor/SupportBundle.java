@@ -6,6 +6,7 @@ import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.cli.text.Redaction;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,11 +79,16 @@ public final class SupportBundle {
         files.put(
                 "doctor.txt",
                 Redaction.apply(findings.stream().map(Finding::text).collect(Collectors.joining("\n", "", "\n"))));
-        try (var zip = new ZipOutputStream(Files.newOutputStream(file, StandardOpenOption.CREATE_NEW))) {
+        OutputStream created = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
+        try (created;
+                var zip = new ZipOutputStream(created)) {
             for (Map.Entry<String, String> entry : files.entrySet()) {
                 zip.putNextEntry(new ZipEntry(entry.getKey()));
                 zip.write(entry.getValue().getBytes(StandardCharsets.UTF_8));
             }
+        } catch (IOException incomplete) {
+            Files.deleteIfExists(file);
+            throw incomplete;
         }
     }
 }

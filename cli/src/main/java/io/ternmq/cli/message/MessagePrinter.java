@@ -43,6 +43,7 @@ final class MessagePrinter {
      * @param wait how long to wait for each message
      */
     MessagePrinter(CommandContext context, StopSignal signal, long countMax, Duration wait) {
+        context.console().reader().allowLeaving(); // what it has not read stays unconsumed
         this.context = context;
         this.signal = signal;
         this.countMax = countMax;
@@ -64,10 +65,6 @@ final class MessagePrinter {
         boolean hadReader = !reader.isGone();
         if (hadReader) {
             lines.printTo(context.console());
-        }
-        if (context.out().checkError() && !reader.isGone()) {
-            notice("cannot write to standard output");
-            status = ExitStatus.FAILED;
         }
         boolean isRead = hadReader && !context.out().checkError() && reader.hasRead(signal::isStopped);
         deadlineMs = context.clock().time() + wait.toMillis();

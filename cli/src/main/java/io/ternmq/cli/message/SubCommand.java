@@ -131,7 +131,7 @@ final class SubCommand extends QueueCommand {
     public Integer call() throws InterruptedException {
         Ranges.check("--count", countMax, 0, Long.MAX_VALUE);
         Duration waitTime = waitTime();
-        try (var signal = new StopSignal();
+        try (var signal = new StopSignal(context.console());
                 decoding) {
             var printer = new MessagePrinter(context, signal, countMax, waitTime);
             if (mqtt.isSelected(server)) {

@@ -133,7 +133,7 @@ final class UserCommands extends HelpOption {
             if (!common.json() && created.containsKey("secret")) {
                 context.out().println("secret  " + secret + "  (it is not shown again)");
             }
-            return ExitStatus.OK;
+            return save == null || isSaved ? ExitStatus.OK : ExitStatus.FAILED;
         });
     }
 
@@ -149,7 +149,9 @@ final class UserCommands extends HelpOption {
             CredentialsFile.write(file, credentials);
             return true;
         } catch (IOException unwritable) {
-            context.err().println("tern user create: --save: " + unwritable + "; here is the secret instead");
+            context.err()
+                    .println("tern user create: --save: " + unwritable
+                            + "; the user exists, so keep its secret yourself");
             return false;
         }
     }

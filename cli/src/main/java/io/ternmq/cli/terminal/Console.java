@@ -44,4 +44,18 @@ public record Console(
                 isWindowsConsole || Boolean.getBoolean(TYPED_PROPERTY),
                 PipeReader.ofStandardOutput());
     }
+
+    /**
+     * Flushes the streams, and returns the status with which a command must end: its own, unless that would report
+     * success although a part of the result was not written.
+     */
+    public int finish(int status) {
+        boolean isIncomplete = out.checkError() && !reader.hasLeftAsAllowed();
+        // A program that closes its end of a pipe, as 'head' does, needs no explanation.
+        if (isIncomplete && !reader.isGone()) {
+            err.println("tern: cannot write to standard output, so the result is incomplete; is its disk full?");
+        }
+        err.flush();
+        return isIncomplete && status == ExitStatus.OK ? ExitStatus.FAILED : status;
+    }
 }

@@ -31,4 +31,11 @@ public interface OutputReader {
 
     /** Returns whether the reader has closed its end. */
     boolean isGone();
+
+    /** Declares that the reader may end the command by closing its end, because it loses nothing by that. */
+    default void allowLeaving() {}
+
+    default boolean hasLeftAsAllowed() {
+        return false;
+    }
 }

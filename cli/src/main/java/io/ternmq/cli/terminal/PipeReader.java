@@ -28,6 +28,7 @@ public final class PipeReader implements OutputReader {
 
     private final FileInputStream pipe;
     private final Method poll;
+    private volatile boolean mayLeave;
 
     private PipeReader(FileInputStream pipe, Method poll) {
         this.pipe = pipe;
@@ -80,6 +81,16 @@ public final class PipeReader implements OutputReader {
         } catch (IOException closed) {
             return 0;
         }
+    }
+
+    @Override
+    public void allowLeaving() {
+        mayLeave = true;
+    }
+
+    @Override
+    public boolean hasLeftAsAllowed() {
+        return mayLeave && isGone();
     }
 
     @Override

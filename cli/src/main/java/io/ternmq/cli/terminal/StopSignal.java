@@ -2,6 +2,7 @@ package io.ternmq.cli.terminal;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntUnaryOperator;
 
 /**
  * Lets a long-running command shut down gracefully on Ctrl-C or SIGTERM. The exit status is OK unless the command sets
@@ -14,11 +15,23 @@ public final class StopSignal implements AutoCloseable {
     private final CountDownLatch signalled = new CountDownLatch(1);
     private final CountDownLatch cleanedUp = new CountDownLatch(1);
     private final Thread hook = new Thread(this::stop, "stop");
+    private final IntUnaryOperator finish;
     private volatile Runnable onStop = () -> {};
     private volatile boolean stopped;
     private volatile int status = ExitStatus.OK;
 
+    /** For a server, whose standard output is no result. */
     public StopSignal() {
+        this(IntUnaryOperator.identity());
+    }
+
+    /** For a command that prints a result. After a signal, it too ends through {@link Console#finish}. */
+    public StopSignal(Console console) {
+        this(console::finish);
+    }
+
+    private StopSignal(IntUnaryOperator finish) {
+        this.finish = finish;
         try {
             Runtime.getRuntime().addShutdownHook(hook);
         } catch (IllegalStateException shuttingDown) { // the signal arrived during startup
@@ -63,7 +76,7 @@ public final class StopSignal implements AutoCloseable {
         onStop.run();
         try {
             if (cleanedUp.await(CLEANUP_SECONDS_MAX, TimeUnit.SECONDS)) {
-                Runtime.getRuntime().halt(status);
+                Runtime.getRuntime().halt(finish.applyAsInt(status));
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -88,7 +88,7 @@ final class BackupCommand extends QueueCommand {
                 rate == null ? BackupSettings.RATE_DEFAULT : Amounts.parse("--rate", rate, RATE), context.clock());
         // On Ctrl-C, release the server's retention hold and the destination's lock at once, rather than let them
         // expire.
-        try (var signal = new StopSignal()) {
+        try (var signal = new StopSignal(context.console())) {
             signal.setExitStatus(ExitStatus.FAILED);
             signal.onStop(pacer::stop);
             return run((admin, progress) -> new BackupWriter(admin, store, pacer, progress)

@@ -51,8 +51,8 @@ public final class Main {
         List<String> words = resolveAliases(arguments);
         if (!words.isEmpty() && words.get(0).equals("server")) {
             forgetUnknownHostsSoon();
-            return new ServerCommand(console, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE)
-                    .run(words.subList(1, words.size()));
+            return console.finish(new ServerCommand(console, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE)
+                    .run(words.subList(1, words.size())));
         }
         var context = new CommandContext(
                 console, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE, new ServerCommandParts());

@@ -213,13 +213,37 @@ class ProgramTest {
             String connect = fixture.address();
             tern.run("topic", "create", "T", "--queues", "1", "--connect", connect);
             tern.run("pub", "T", "--size", "10", "--count", "200", "--connect", connect);
-            Process pipe =
-                    shell("\"$@\" | head -3", "sub", "T", "--group", "G", "--from", "earliest", "--connect", connect);
+            Process pipe = shell(
+                    "set -o pipefail; \"$@\" | head -3",
+                    "sub",
+                    "T",
+                    "--group",
+                    "G",
+                    "--from",
+                    "earliest",
+                    "--connect",
+                    connect);
             assertThat(pipe.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(out().lines()).hasSize(3);
+            assertThat(pipe.exitValue()).isEqualTo(ExitStatus.OK);
             tern.run("group", "describe", "G", "--connect", connect);
             assertThat(tern.out()).contains("group G: 0 members, lag 197");
         }
+    }
+
+    @Test
+    void aResultThatCannotBeWrittenFailsItsCommand() throws Exception {
+        for (String command : List.of("version", "--help", "server --check")) {
+            Process full = shell("\"$@\" >/dev/full", command.split(" ", -1));
+
+            assertThat(full.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(full.exitValue()).as(command).isEqualTo(ExitStatus.FAILED);
+            assertThat(err()).contains("cannot write to standard output");
+        }
+        Process closed = shell("exec 3> >(:); wait $!; \"$@\" >&3", "version");
+
+        assertThat(closed.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(closed.exitValue()).isEqualTo(ExitStatus.FAILED);
     }
 
     /** The same happens when the reader of a pipe exits just before a write. */
@@ -246,7 +270,9 @@ class ProgramTest {
             tern.run("group", "describe", "G", "--connect", connect);
             assertThat(tern.out()).contains("group G: 0 members, lag 5");
             assertThat(sub.exitValue()).isEqualTo(ExitStatus.FAILED);
-            assertThat(err()).isEqualTo("tern sub: cannot write to standard output\n");
+            assertThat(err())
+                    .startsWith("tern: cannot write to standard output")
+                    .hasLineCount(1);
         }
     }
 

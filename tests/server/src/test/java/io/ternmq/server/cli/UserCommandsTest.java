@@ -148,6 +148,16 @@ class UserCommandsTest {
     }
 
     @Test
+    void aSecretThatCannotBeSavedIsPrintedAndFailsTheCommand() throws Exception {
+        Path file = Files.createFile(folder.resolve("file")).resolve("admin");
+
+        tern.fail("user create admin --role admin --save " + file);
+
+        assertThat(tern.err()).contains("--save", "the user exists");
+        assertThat(tern.out()).contains("it is not shown again");
+    }
+
+    @Test
     void secretsComeFromFilesAndMistakesAreNamed() {
         tern.misuse("user create admin --role admin --save " + folder); // is there already
         assertThat(tern.err()).contains("--save", "a file that does not exist yet");
