@@ -108,6 +108,7 @@ public interface ConsumerBuilder {
     /**
      * Delivers every message to every member. Offsets are stored in the file given to {@link #offsetsIn}. Without such
      * a file, the consumer begins at {@link #startAt} each time it starts. Failed messages are logged and not retried.
+     * Ordering groups keep their order.
      *
      * @return this builder
      */
@@ -116,6 +117,9 @@ public interface ConsumerBuilder {
     /**
      * Assigns whole partitions to members: each partition has one owner at a time, and partitions are rebalanced when
      * members join or leave. Without this setting, messages are leased individually and there is no rebalancing.
+     *
+     * <p>Ordering groups keep their order. A failed message of one is retried by its member, and its partition's offset
+     * is committed only up to that message. Its attempts start again if the partition gets another owner.
      *
      * @param strategy the assignment strategy; must be the same for all members
      * @return this builder

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.AllocationStrategies;
 import io.ternmq.BlockedKey;
 import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
@@ -120,6 +121,48 @@ class OrderTest {
             assertThat(handled.remove("")).hasSize(10 * KEYS);
             assertThat(handled.values())
                     .containsOnly(IntStream.range(0, 20).boxed().toList());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SERVER", "POSTGRESQL"})
+    void anAssignedPartitionRetriesAKeyAsOftenAsItsGroupAllowsWhileOtherKeysGoOn(Setup setup) {
+        try (TernMQ mq = open(setup)) {
+            mq.admin().putTopic("assigned", 1);
+            mq.admin().configureGroup("assigned", group -> group.attempts(3));
+            List<String> waiting = new CopyOnWriteArrayList<>();
+            List<String> failing = new CopyOnWriteArrayList<>();
+            mq.send(Message.to("assigned").orderingGroup("waiting").body("first"));
+            mq.send(Message.to("assigned").orderingGroup("waiting").body("second"));
+            mq.send(IntStream.range(0, 50)
+                    .mapToObj(i -> Message.to("assigned").body("beyond one read"))
+                    .toList());
+            mq.send(Message.to("assigned").orderingGroup("failing").body("bad"));
+            mq.send(Message.to("assigned").orderingGroup("failing").body("good"));
+
+            mq.consumer("assigned")
+                    .allocate(AllocationStrategies.average())
+                    .retry(Retry.every(Duration.ofMillis(20)))
+                    .on("assigned", message -> {
+                        String key = message.orderingGroup().orElse("");
+                        if (key.equals("waiting")) {
+                            waiting.add(message.text());
+                            throw new RetryLaterException(Duration.ofHours(1));
+                        }
+                        if (key.equals("failing")) {
+                            failing.add(message.text() + ' ' + message.attempt());
+                        }
+                        if (message.text().equals("bad")) {
+                            throw new IllegalStateException("bad");
+                        }
+                    })
+                    .start();
+
+            await().atMost(PATIENCE)
+                    .until(() -> failing.contains("good 1")
+                            && mq.admin().deadLetters("assigned").unresolved() == 1);
+            assertThat(failing).containsExactly("bad 1", "bad 2", "bad 3", "good 1");
+            assertThat(waiting).containsExactly("first");
         }
     }
 

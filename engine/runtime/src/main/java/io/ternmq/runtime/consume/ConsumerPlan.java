@@ -65,7 +65,9 @@ record ConsumerPlan(
     MemberOptions memberOptions() {
         Map<String, Filter> filters = new LinkedHashMap<>();
         topics.forEach(topic -> filters.put(topic.topic(), topic.filter()));
-        return new MemberOptions(group, mode, filters, ordering, options.lane(), start(), settings());
+        // A member that reads by offset keeps the order by itself.
+        Ordering ofEngine = mode != MemberOptions.Mode.LEASED && ordering == Ordering.ALL ? Ordering.KEYS : ordering;
+        return new MemberOptions(group, mode, filters, ofEngine, options.lane(), start(), settings());
     }
 
     private Map<String, String> settings() {

@@ -10,14 +10,11 @@ import io.ternmq.engine.Engine;
 import io.ternmq.engine.Futures;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.MemberOptions;
-import io.ternmq.engine.StoredMessage;
-import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.ContextPropagation;
 import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.read.Positions;
 import io.ternmq.runtime.read.Start;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +26,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -174,11 +170,11 @@ public final class ConsumerRegistry {
                 .orElseGet(() -> Positions.inMemory(engine, start));
     }
 
-    private static TopicReading.Options readingOptions(
+    private TopicReading.Options readingOptions(
             ConsumerPlan plan, TopicPlan topic, GroupMember member, MemberCheck check, Positions positions) {
         if (plan.mode() == MemberOptions.Mode.BROADCAST) {
             return new TopicReading.Options(
-                    positions, TopicShare::whole, (members, partitions) -> partitions, null, (message, failure) -> {
+                    positions, TopicShare::whole, (members, partitions) -> partitions, null, (message, failure, _) -> {
                         if (!(failure instanceof MessageExpiredException)) {
                             LOG.warn(
                                     "Handler of group '{}' failed for message {}; broadcast messages are not retried",
@@ -186,7 +182,7 @@ public final class ConsumerRegistry {
                                     message,
                                     failure);
                         }
-                        return CompletableFuture::allOf;
+                        return new ReadFailurePolicy.SendBack(CompletableFuture::allOf);
                     });
         }
         AllocationStrategy strategy = plan.options().allocation().orElseThrow();
@@ -196,18 +192,7 @@ public final class ConsumerRegistry {
                 (members, partitions) ->
                         members.isEmpty() ? List.of() : strategy.allocate(member.name(), members, partitions),
                 check,
-                (message, failure) -> sendBackAction(plan, member, message, failure));
-    }
-
-    private static Supplier<CompletableFuture<Void>> sendBackAction(
-            ConsumerPlan plan, GroupMember member, StoredMessage message, Throwable failure) {
-        if (failure instanceof MessageExpiredException) {
-            return () -> member.sendBack(message, Failures.NEVER, 0, MessageExpiry.FAILURE);
-        }
-        LOG.warn("Handler of group '{}' failed for message {}", plan.group(), message, failure);
-        Duration delay = Failures.delay(plan.retry(), message.attempt(), failure);
-        String reason = FailureText.of(member.name(), failure);
-        return () -> member.sendBack(message, delay, plan.retry().attempts(), reason);
+                new PartitionedFailures(engine, plan, member));
     }
 
     private static void onMembershipChanged(ConsumerPlan plan, GroupMember member, List<TopicConsumption> topics) {

@@ -193,8 +193,8 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
         if (offsets != null && !broadcast) {
             throw new IllegalStateException("offsetsIn() requires broadcast()");
         }
-        if ((broadcast ? 1 : 0) + (ordering == Ordering.ALL ? 1 : 0) + (allocation != null ? 1 : 0) > 1) {
-            throw new IllegalStateException("broadcast(), ordered() and allocate() are mutually exclusive");
+        if (broadcast && allocation != null) {
+            throw new IllegalStateException("broadcast() and allocate() are mutually exclusive");
         }
         if (lane != null && allocation != null) {
             throw new IllegalStateException(

@@ -2,7 +2,7 @@ package io.ternmq.runtime.consume;
 
 /**
  * Thrown by a handler that stops before the end of its batch, although no message has failed. The remaining messages
- * are read again, without counting an attempt. Only consumers that are assigned partitions know it.
+ * are handled again, without counting an attempt. Only consumers that are assigned partitions know it.
  */
 public final class HandlerStoppedException extends RuntimeException {
     private static final long serialVersionUID = 1;

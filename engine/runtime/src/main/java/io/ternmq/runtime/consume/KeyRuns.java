@@ -7,10 +7,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The runs of a consumer that keeps order. A run is the messages of one ordering key in one receive, which one handler
+ * The runs of a consumer that keeps order. A run is the messages of one ordering key in one receive or read, which one handler
  * processes in sequence. Runs are kept short enough that the prefetch budget covers more keys than there are handlers.
  * Thread-safe.
  */
@@ -53,11 +54,21 @@ final class KeyRuns {
         }
     }
 
+    /**
+     * Splits messages into pieces, each of which one worker handles in sequence, in calls of up to the batch size. The
+     * messages of a key that keeps its order are in one piece.
+     */
+    static <T> List<List<T>> pieces(
+            List<T> messages, Function<T, StoredMessage> stored, Ordering ordering, int batchSize) {
+        List<List<T>> runs = split(messages, stored, ordering);
+        return ordering == Ordering.ALL || batchSize == 1 ? runs : pack(runs, batchSize);
+    }
+
     /** Joins short runs, so that each result is one batch of several keys, or one key's run of any length. */
-    static List<List<HeldMessage>> pack(List<List<HeldMessage>> runs, int batchSize) {
-        List<List<HeldMessage>> packed = new ArrayList<>();
-        List<HeldMessage> last = null;
-        for (List<HeldMessage> run : runs) {
+    private static <T> List<List<T>> pack(List<List<T>> runs, int batchSize) {
+        List<List<T>> packed = new ArrayList<>();
+        List<T> last = null;
+        for (List<T> run : runs) {
             if (last != null && last.size() + run.size() <= batchSize) {
                 last.addAll(run);
             } else {
@@ -71,19 +82,19 @@ final class KeyRuns {
     /**
      * Splits messages into runs, in the order of their first messages. One that waits for no other is a run of its own.
      */
-    static List<List<HeldMessage>> split(List<HeldMessage> messages, Ordering ordering) {
-        List<List<HeldMessage>> runs = new ArrayList<>();
-        Map<Partition, Map<String, List<HeldMessage>>> byPartition = new HashMap<>();
+    static <T> List<List<T>> split(List<T> messages, Function<T, StoredMessage> stored, Ordering ordering) {
+        List<List<T>> runs = new ArrayList<>();
+        Map<Partition, Map<String, List<T>>> byPartition = new HashMap<>();
         @Nullable Partition partition = null;
-        Map<String, List<HeldMessage>> byKey = Map.of();
-        for (HeldMessage each : messages) {
-            StoredMessage message = each.message();
+        Map<String, List<T>> byKey = Map.of();
+        for (T each : messages) {
+            StoredMessage message = stored.apply(each);
             if (!message.partition().equals(partition)) {
                 partition = message.partition();
                 byKey = byPartition.computeIfAbsent(partition, any -> new HashMap<>());
             }
             String key = message.orderingKey();
-            List<HeldMessage> run =
+            List<T> run =
                     ordering.covers(key) ? byKey.computeIfAbsent(key, any -> new ArrayList<>()) : new ArrayList<>(1);
             if (run.isEmpty()) {
                 runs.add(run);

@@ -7,10 +7,7 @@ import io.ternmq.protocol.receive.LeaseExpiry;
 import io.ternmq.protocol.receive.Ordering;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -128,22 +125,16 @@ final class LeaseProcessor {
         return true;
     }
 
-    /** The messages that wait for a failed one count as not handled. */
     private void settleAfter(Throwable failure, List<HeldMessage> messages) {
         Ordering ordering = messages.get(0).batch().mode().ordering();
-        Set<String> stoppedKeys = new HashSet<>();
-        for (HeldMessage message : messages) {
-            String key = ordering == Ordering.KEYS ? message.message().orderingKey() : "";
-            Optional<Throwable> cause = Failures.of(message.message(), failure);
-            if (cause.isPresent()) {
-                failed(message, cause.get());
-                stoppedKeys.add(key);
-            } else if (ordering.covers(key) && stoppedKeys.contains(key)) {
-                message.release();
-            } else {
-                message.ack();
-            }
-        }
+        Failures.settle(
+                messages,
+                HeldMessage::message,
+                ordering,
+                failure,
+                this::failed,
+                HeldMessage::release,
+                HeldMessage::ack);
     }
 
     private void failed(HeldMessage message, Throwable failure) {

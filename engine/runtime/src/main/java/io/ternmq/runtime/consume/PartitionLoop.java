@@ -7,19 +7,19 @@ import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReaderState;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.runtime.read.Positions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The fetch loop of one partition: reads a batch, waits until it is handled, then reads the next. Thread-safe. */
-final class PartitionLoop {
+/** The fetch loop of one partition: reads a batch, waits until no handler has any of it, then reads the next. Thread-safe. */
+final class PartitionLoop implements ReadWindow.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionLoop.class);
     private static final Duration WAIT = Duration.ofSeconds(20);
@@ -33,17 +33,21 @@ final class PartitionLoop {
     private final Engine engine;
     private final ConsumerPlan plan;
     private final TopicPlan topic;
-    private final Workers<ReadBatch.Piece> workers;
+    private final Workers<ReadPiece> workers;
     private final Partition partition;
     private final Positions positions;
     private final TopicReading.Options options;
     private final TopicShare share;
     private final OutageLog outageLog;
+    private final ReadWindow window;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private @Nullable CompletableFuture<ReadResponse> reading;
-    private @Nullable ReadBatch handled;
     private @Nullable Object history;
+
+    /** The offset of the first unfinished message. */
     private long offset;
+
+    private long readOffset;
 
     /** The group's committed offset, as last seen in a contested topic. */
     private long committed;
@@ -62,7 +66,7 @@ final class PartitionLoop {
             Engine engine,
             ConsumerPlan plan,
             TopicPlan topic,
-            Workers<ReadBatch.Piece> workers,
+            Workers<ReadPiece> workers,
             Partition partition,
             TopicReading.Options options,
             TopicShare share) {
@@ -75,10 +79,14 @@ final class PartitionLoop {
         this.positions = options.positions();
         this.share = share;
         this.outageLog = new OutageLog(LOG, "Reading " + partition);
+        // A message of the retry topic has left the order of its key already.
+        Ordering ordering = RetryTopic.contains(partition) ? Ordering.NONE : plan.ordering();
+        this.window = new ReadWindow(engine, partition, ordering, topic.countMax(), this);
     }
 
     synchronized void start(long fromOffset, int epoch, boolean startsPaused) {
         offset = fromOffset;
+        readOffset = fromOffset;
         committed = fromOffset;
         history = ReaderState.initial(epoch);
         started = true;
@@ -93,6 +101,7 @@ final class PartitionLoop {
 
     synchronized void resume() {
         paused = false;
+        window.setPaused(false);
         readNext();
     }
 
@@ -100,6 +109,7 @@ final class PartitionLoop {
         CompletableFuture<ReadResponse> open;
         synchronized (this) {
             paused = true;
+            window.setPaused(true);
             open = reading;
         }
         cancel(open);
@@ -107,23 +117,23 @@ final class PartitionLoop {
 
     CompletableFuture<Void> stop() {
         CompletableFuture<ReadResponse> open;
-        ReadBatch batch;
         synchronized (this) {
             stopping = true;
             open = reading;
-            batch = handled;
+            window.stop();
         }
         cancel(open);
-        if (batch != null) {
-            batch.stop();
-        }
         completeIfStopped();
         return stopped;
     }
 
     private void completeIfStopped() {
         synchronized (this) {
-            if (!stopping || handled != null || isCheckingMembers) {
+            if (!stopping || !window.isSettled()) {
+                return;
+            }
+            advance();
+            if (isCheckingMembers) {
                 return;
             }
         }
@@ -137,18 +147,18 @@ final class PartitionLoop {
     }
 
     private synchronized void readNext() {
-        boolean isBusy = handled != null || reading != null || isAwaitingTurn;
+        boolean isBusy = !window.hasRoom() || reading != null || isAwaitingTurn;
         if (!started || paused || stopping || isBusy || workers.isShutdown()) {
             return;
         }
-        if (offset == awaited && committed <= awaited) {
+        if (readOffset == awaited && committed <= awaited) {
             isAwaitingTurn = true;
             engine.schedule(Duration.ZERO, this::pollTurn);
             return;
         }
         Filter filter = share.isContested() ? Filter.all() : topic.filter();
         int count = plan.concurrency() * topic.countMax();
-        reading = engine.read(new ReadRequest(plan.group(), partition, offset, filter, count, WAIT, history));
+        reading = engine.read(new ReadRequest(plan.group(), partition, readOffset, filter, count, WAIT, history));
         CompletableFuture<ReadResponse> _ = reading.whenComplete(this::onResponse);
     }
 
@@ -194,17 +204,18 @@ final class PartitionLoop {
     }
 
     private void onResponse(@Nullable ReadResponse response, @Nullable Throwable failure) {
-        ReadBatch batch = null;
+        List<List<ReadWindow.Entry>> pieces = List.of();
         synchronized (this) {
             reading = null;
             if (response != null && !stopping) {
                 history = response.history();
                 ReadResponse own = share.isContested() ? ownPart(response) : response;
-                if (own.messages().isEmpty()) {
-                    advance(own.nextOffset());
-                } else if (!paused) {
-                    batch = new ReadBatch(engine, own, options.failures(), this::onBatchFinished);
-                    handled = batch;
+                if (own.messages().isEmpty() || !paused) {
+                    pieces = window.add(own.messages(), readOffset);
+                    readOffset = own.nextOffset();
+                }
+                if (pieces.isEmpty()) {
+                    advance();
                 }
             }
         }
@@ -213,10 +224,20 @@ final class PartitionLoop {
             return;
         }
         outageLog.recovered();
-        if (batch != null) {
-            workers.add(batch.pieces(topic.countMax()));
-        } else {
+        if (pieces.isEmpty()) {
             readNext();
+        } else {
+            dispatch(pieces);
+        }
+    }
+
+    @Override
+    public void dispatch(List<List<ReadWindow.Entry>> pieces) {
+        workers.add(pieces.stream()
+                .map(entries -> new ReadPiece(window, entries, options.failures(), engine.queueClock()))
+                .toList());
+        if (workers.isShutdown()) {
+            window.stop();
         }
     }
 
@@ -224,7 +245,8 @@ final class PartitionLoop {
      * Updates the offset and reports it. Runs under the lock, so that the final commit after a stop
      * sees every offset reported before the stop, and no offset is reported after that commit.
      */
-    private void advance(long nextOffset) {
+    private void advance() {
+        long nextOffset = window.completedOffset(readOffset);
         if (nextOffset != offset) {
             offset = nextOffset;
             if (!share.isContested() || offset > committed) {
@@ -272,22 +294,12 @@ final class PartitionLoop {
         return paused || stopping;
     }
 
-    private void onBatchFinished() {
-        boolean ends;
-        boolean whole;
+    @Override
+    public void onSettled() {
         synchronized (this) {
-            ReadBatch batch = Objects.requireNonNull(handled, "handled");
-            whole = batch.isComplete();
-            advance(batch.completedOffset(partition, offset));
-            handled = null;
-            ends = stopping;
+            advance();
         }
-        if (ends) {
-            completeIfStopped();
-        } else if (whole) {
-            readNext();
-        } else {
-            engine.schedule(BACKOFF, this::readNext);
-        }
+        completeIfStopped();
+        readNext();
     }
 }

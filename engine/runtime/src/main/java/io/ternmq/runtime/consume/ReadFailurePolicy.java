@@ -1,6 +1,7 @@
 package io.ternmq.runtime.consume;
 
 import io.ternmq.engine.StoredMessage;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -8,10 +9,18 @@ import java.util.function.Supplier;
 @FunctionalInterface
 interface ReadFailurePolicy {
 
+    sealed interface Verdict {}
+
+    /** The member keeps the message, and handles it again before the later ones of its key. */
+    record RetryInPlace(Duration delay) implements Verdict {}
+
+    /** @param action takes the message off this member; called again if it fails */
+    record SendBack(Supplier<CompletableFuture<Void>> action) implements Verdict {}
+
     /**
-     * Handles a handler failure.
+     * Runs on the handler's thread, and may block.
      *
-     * @return the action that sends the message back; called again if it fails
+     * @param isOrdered whether later messages wait for this one
      */
-    Supplier<CompletableFuture<Void>> failed(StoredMessage message, Throwable failure);
+    Verdict failed(StoredMessage message, Throwable failure, boolean isOrdered);
 }

@@ -398,7 +398,9 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
                 ? Ordering.NONE
                 : messages.get(0).batch().mode().ordering();
         if (ordering != Ordering.NONE) {
-            return ordering == Ordering.KEYS && countMax > 1 ? KeyRuns.pack(runs(messages), countMax) : runs(messages);
+            return ordering == Ordering.KEYS
+                    ? KeyRuns.pieces(messages, HeldMessage::message, ordering, countMax)
+                    : runs(messages);
         }
         int pieceCount = (messages.size() + countMax - 1) / countMax;
         return new AbstractList<>() { // a view, so that each piece is created by the worker that handles it
@@ -419,7 +421,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
     private List<List<HeldMessage>> runs(List<HeldMessage> messages) {
         Ordering ordering = messages.get(0).batch().mode().ordering();
         return ordering == Ordering.KEYS || member.ordersByKey()
-                ? KeyRuns.split(messages, ordering)
+                ? KeyRuns.split(messages, HeldMessage::message, ordering)
                 : List.of(messages);
     }
 

@@ -42,7 +42,7 @@ final class TopicReading implements TopicConsumption {
     private final Engine engine;
     private final ConsumerPlan plan;
     private final TopicPlan topic;
-    private final Workers<ReadBatch.Piece> workers;
+    private final Workers<ReadPiece> workers;
     private final Options options;
     private final OutageLog refreshOutage;
     private final OutageLog commitOutage;
@@ -262,7 +262,7 @@ final class TopicReading implements TopicConsumption {
                 all.add(loop.stop());
             });
         }
-        workers.drain().forEach(ReadBatch.Piece::release);
+        workers.drain().forEach(ReadPiece::release);
         return Futures.all(all)
                 // the final commit also retries the offsets of commits that failed
                 .handle((nothing, failure) -> true)
@@ -306,7 +306,7 @@ final class TopicReading implements TopicConsumption {
         }
     }
 
-    private final class Work implements Workers.Work<ReadBatch.Piece> {
+    private final class Work implements Workers.Work<ReadPiece> {
 
         private final HandlerInvoker invoker;
 
@@ -315,19 +315,19 @@ final class TopicReading implements TopicConsumption {
         }
 
         @Override
-        public void run(ReadBatch.Piece piece) {
+        public void run(ReadPiece piece) {
             piece.handle(invoker, topic);
         }
 
         @Override
-        public void onRejected(List<ReadBatch.Piece> pieces, RejectedExecutionException cause) {
+        public void onRejected(List<ReadPiece> pieces, RejectedExecutionException cause) {
             LOG.warn(
-                    "The executor rejected messages of topic '{}' for group '{}'; they will be read again "
+                    "The executor rejected messages of topic '{}' for group '{}'; they will be tried again "
                             + "unless it was shut down",
                     topic.topic(),
                     plan.group(),
                     cause);
-            pieces.forEach(ReadBatch.Piece::release);
+            pieces.forEach(ReadPiece::release);
         }
     }
 }

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** A member that reads partitions of its own, on an engine and threads that the test plays. */
@@ -122,20 +123,28 @@ class SharedPartitionsTest {
     }
 
     @Test
-    void messagesRejectedByTheExecutorAreReadAgainLater() {
-        RejectedExecutionException closed = new RejectedExecutionException("closed");
+    void messagesRejectedByTheExecutorAreTriedAgainLater() {
+        var isFull = new AtomicBoolean(true);
         engine.partitions(CompletableFuture.completedFuture(List.of(FIRST)));
         builder()
                 .executor(task -> {
-                    throw closed;
+                    if (isFull.get()) {
+                        throw new RejectedExecutionException("full");
+                    }
+                    threads.add(task);
                 })
                 .start();
         engine.give(FIRST, 0, 2, 2);
+        engine.turnClock();
         assertThat(engine.sendingBack).isEmpty();
         assertThat(engine.reads).doesNotContainKey(FIRST);
-        engine.turnClock();
-        assertThat(engine.reads.get(FIRST).request().offset()).isZero();
         assertThat(engine.committed).doesNotContainKey(FIRST);
+
+        isFull.set(false);
+        engine.turnClock();
+        runAll();
+        assertThat(handled).containsExactlyInAnyOrder(0L, 1L);
+        assertThat(engine.reads.get(FIRST).request().offset()).isEqualTo(2);
     }
 
     @Test

@@ -163,8 +163,7 @@ final class AnnotatedListener {
                     topic,
                     filter,
                     batch,
-                    messages -> calls.handle(
-                            messages, annotation.ordered(), !annotation.unordered() && !annotation.broadcast()))));
+                    messages -> calls.handle(messages, annotation.ordered(), !annotation.unordered()))));
         } else {
             topics.forEach(topic -> settings.add(consumer -> consumer.on(topic, filter, calls::handle)));
         }
