@@ -1,5 +1,6 @@
 package io.ternmq;
 
+import io.ternmq.spi.TransactionSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -8,6 +9,9 @@ import java.util.concurrent.CompletableFuture;
  * Sends messages. A receipt means that the message is stored with the configured durability.
  *
  * <p>A missing topic is created automatically if auto-creation is enabled.
+ *
+ * <p>A message with a key is stored after the messages with that key of all transactions that had committed when the
+ * send began. If those still wait in an outbox or in the queue's database, the send waits for them, within its timeout.
  */
 public interface Producer {
 
@@ -110,6 +114,19 @@ public interface Producer {
      */
     default JobResult cancel(String topic, String jobKey) {
         throw new UnsupportedException("cancel on a " + getClass().getName() + " (expected: a producer of TernMQ)");
+    }
+
+    /**
+     * Returns a producer with the same settings, whose sends and cancellations are part of the calling thread's
+     * transaction, or throw. In Spring, every {@link TernMQ} bean and its producers do that already. A receipt that is
+     * returned before the commit is provisional: only its id, topic, recall handle and job result are reliable.
+     *
+     * @param source finds the transaction; replaces any that this producer follows
+     * @return a view, which needs no closing
+     */
+    default Producer following(TransactionSource source) {
+        throw new UnsupportedException(
+                "following transactions on a " + getClass().getName() + " (expected: a producer of TernMQ)");
     }
 
     /**

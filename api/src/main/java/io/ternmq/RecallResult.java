@@ -8,7 +8,7 @@ public enum RecallResult {
     DELIVERED,
     /**
      * The message was not found: it never existed, or was cancelled or delivered long ago. Also the result of a recall
-     * that an {@linkplain TernMQBuilder#outbox outbox} relays after the commit.
+     * that runs only after the caller's transaction has committed.
      */
     UNKNOWN
 }

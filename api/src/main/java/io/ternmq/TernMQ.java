@@ -1,5 +1,6 @@
 package io.ternmq;
 
+import io.ternmq.spi.TransactionSource;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.Optional;
@@ -50,10 +51,25 @@ public interface TernMQ extends Producer, AutoCloseable {
     ProducerBuilder producer();
 
     /**
+     * Returns a view of this instance whose own sends and cancellations follow the calling thread's transaction, as do
+     * those of its {@linkplain #producer producers}. {@link #joining} and {@link #prepare} still have transactions of
+     * their own, and a {@link #request} is sent at once. Closing the view closes this instance.
+     *
+     * @param source finds the transaction; replaces any that this instance follows
+     * @return the view
+     */
+    @Override
+    default TernMQ following(TransactionSource source) {
+        throw new UnsupportedException(
+                "following transactions on a " + getClass().getName() + " (expected: the result of TernMQ.open)");
+    }
+
+    /**
      * Returns a producer that sends within the transaction of the caller's resource, such as a database connection.
      * Its messages are stored if and only if that transaction commits.
      *
-     * @param resource a resource that the engine can join
+     * @param resource a {@code java.sql.Connection}, a MyBatis {@code SqlSession}, or the {@code DataSource} of a Spring
+     *     transaction
      * @return a producer for this transaction; its sends throw {@link UnsupportedException} if the engine cannot join
      *     the resource
      */
@@ -91,6 +107,7 @@ public interface TernMQ extends Producer, AutoCloseable {
      * @param resource the resource whose transaction applies the effect, as for {@link #joining}
      * @return true the first time; false if a transaction for this message has already committed
      * @throws UnsupportedException if the engine cannot join the resource
+     * @throws InvalidRequestException for the connection of a MyBatis session, in place of the session itself
      */
     default boolean once(ReceivedMessage message, Object resource) {
         throw new UnsupportedException("once with a " + resource.getClass().getName()

@@ -42,8 +42,7 @@ record Database(
         if (address instanceof DatabaseAddress.OfUrl) {
             return prepare(address, settings);
         }
-        // A lazy DataSource may need locks that this thread holds, such as those of a starting Spring context.
-        address.connect().close();
+        address.initialize();
         // Open on another thread, as the engine runs. On this one, the DataSource might return the connection of the
         // application's transaction, or route to the current tenant.
         FutureTask<Database> opening = new FutureTask<>(() -> prepare(address, settings));
@@ -70,8 +69,7 @@ record Database(
         QueueSchema home;
         ReadRouting routing = new ReadRouting();
         DatabaseSetup setup = new DatabaseSetup(routing);
-        try (BorrowedConnection borrowed =
-                BorrowedConnection.of(address.connect()).withUnnamedStatements()) {
+        try (BorrowedConnection borrowed = address.borrow().withUnnamedStatements()) {
             Connection connection = borrowed.connection();
             isPooled = address.checkPool(connection);
             String product = connection.getMetaData().getDatabaseProductName();
@@ -88,7 +86,7 @@ record Database(
             home = QueueSchema.of(connection, dialect);
         }
         BorrowedConnection.Source source = () -> {
-            BorrowedConnection borrowed = BorrowedConnection.of(address.connect());
+            BorrowedConnection borrowed = address.borrow();
             BorrowedConnection configured = (isUnnamed ? borrowed.withUnnamedStatements() : borrowed).with(dialect);
             return address instanceof DatabaseAddress.OfUrl ? configured : configured.in(home);
         };

@@ -2,6 +2,7 @@ package io.ternmq.jdbc;
 
 import io.ternmq.UnavailableException;
 import io.ternmq.engine.DaemonThreads;
+import io.ternmq.jdbc.sql.BorrowedConnection;
 import io.ternmq.spi.Address;
 import io.ternmq.spi.OpenOptions;
 import java.sql.Connection;
@@ -21,9 +22,17 @@ import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
 /** Where connections come from: a JDBC URL, or the application's {@link DataSource}. Thread-safe. */
-sealed interface DatabaseAddress {
+interface DatabaseAddress {
 
     Connection connect() throws SQLException;
+
+    /** Returns a connection in auto-commit mode, which the caller must close. */
+    default BorrowedConnection borrow() throws SQLException {
+        return BorrowedConnection.of(connect());
+    }
+
+    /** Runs on the thread that opens the queue, before any other connects. */
+    default void initialize() throws SQLException {}
 
     /**
      * Returns whether connections are pooled.
@@ -161,6 +170,12 @@ sealed interface DatabaseAddress {
             return source.getConnection();
         }
 
+        /** A lazy DataSource may need locks that this thread holds, such as those of a starting Spring context. */
+        @Override
+        public void initialize() throws SQLException {
+            connect().close();
+        }
+
         /**
          * Recognises a pool by the fact that it wraps the driver's connections. The pool in MariaDB's driver does not
          * wrap them, so it is recognised by the class name of the DataSource.
@@ -168,6 +183,10 @@ sealed interface DatabaseAddress {
         @Override
         public boolean checkPool(Connection held) {
             requireSecondConnection(held);
+            return isPool(held);
+        }
+
+        boolean isPool(Connection held) {
             return !DRIVER_CLASSES.contains(held.getClass().getName())
                     || source.getClass().getSimpleName().contains("Pool");
         }

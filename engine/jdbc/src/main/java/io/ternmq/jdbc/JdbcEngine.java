@@ -46,8 +46,11 @@ import io.ternmq.jdbc.send.DueMover;
 import io.ternmq.jdbc.send.JdbcRecallHandle;
 import io.ternmq.jdbc.send.JobRows;
 import io.ternmq.jdbc.send.JobSends;
+import io.ternmq.jdbc.send.KeyBarrier;
+import io.ternmq.jdbc.send.MovedBacklog;
 import io.ternmq.jdbc.send.PreparedMessages;
 import io.ternmq.jdbc.send.SentRows;
+import io.ternmq.jdbc.send.WaitingKeys;
 import io.ternmq.jdbc.send.WaitingMessages;
 import io.ternmq.jdbc.sql.BackgroundFailures;
 import io.ternmq.jdbc.sql.DatabaseClock;
@@ -92,6 +95,9 @@ public final class JdbcEngine implements Engine {
 
     private static final Duration CHECKS_EVERY = Duration.ofSeconds(1);
     private static final Duration INSPECTION_EVERY = Duration.ofMinutes(1);
+    /** How long a send waits for earlier messages of its key. It is less than a send's default timeout. */
+    private static final Duration KEY_WAIT_MAX = Duration.ofSeconds(2);
+
     private static final Duration RETENTION_EVERY = Duration.ofMinutes(1);
 
     private final OpenOptions options;
@@ -122,7 +128,6 @@ public final class JdbcEngine implements Engine {
     private final JdbcConsumers consumers;
     private final GroupLag lag;
     private final OnceRows once;
-    private final CommittedFailures committedFailures = new CommittedFailures();
     private final TransactionBinding transactions;
     private final SharedState state;
     private final DatabaseSchedules schedules;
@@ -191,6 +196,7 @@ public final class JdbcEngine implements Engine {
         var retention = new RetentionRows(dialect, settings.retention());
         this.retentionStatus = new RetentionStatus(retention);
         startRetention(retention, process, settings);
+        var backlog = new MovedBacklog(new WaitingKeys(dialect, MovedBacklog.CONDITION), mover);
         this.sends = new JdbcSends(
                 topics,
                 appender,
@@ -198,6 +204,7 @@ public final class JdbcEngine implements Engine {
                 deduplicated,
                 jobs,
                 mover,
+                new KeyBarrier(appending, backlog, this::schedule, nanoTime, KEY_WAIT_MAX),
                 transactions,
                 retentionStatus,
                 databaseClock,
@@ -223,8 +230,7 @@ public final class JdbcEngine implements Engine {
                         waiting,
                         databaseClock,
                         clock,
-                        this::schedule,
-                        committedFailures::onFailure),
+                        this::schedule),
                 process,
                 settings.heartbeat());
         this.lag = new GroupLag(checkpointing, topics, log, consumers, databaseClock);
@@ -458,9 +464,7 @@ public final class JdbcEngine implements Engine {
                 "validating message " + message.id(),
                 connection ->
                         log.requireNotLost(connection, origin.part(), origin.pos(), foundMs -> foundMs == storedMs)));
-        boolean isFirst = recordOnce(resource, connection -> once.add(connection, origin));
-        committedFailures.onOnce(message, isFirst, () -> transactions.isOfPlainMyBatis(resource));
-        return isFirst;
+        return recordOnce(resource, connection -> once.add(connection, origin));
     }
 
     /** Like {@link #once(StoredMessage, Object)}, for a message of another queue. */
@@ -475,6 +479,7 @@ public final class JdbcEngine implements Engine {
     }
 
     private boolean recordOnce(Object resource, Predicate<Connection> insert) {
+        transactions.requireSeenByMyBatis(resource);
         boolean isFirst = transactions.with(resource, connection -> {
             boolean isAdded = insert.test(connection);
             if (isAdded && !once.dialect().isMySql()) {
@@ -631,6 +636,7 @@ public final class JdbcEngine implements Engine {
                 checkTables();
                 schedules.close();
                 consumers.close();
+                sends.barrier().close(Duration.ZERO);
                 appender.close();
             } finally {
                 Session.closeAll(adminParts.session(), reading, background, recalling, checkpointing, appending);

@@ -26,7 +26,9 @@ import io.ternmq.jdbc.outbox.OutboxSettings;
 import io.ternmq.jdbc.outbox.OutboxStore;
 import io.ternmq.jdbc.outbox.OutboxTables;
 import io.ternmq.jdbc.outbox.OutboxTables.SenderState;
+import io.ternmq.jdbc.outbox.RelayedBacklog;
 import io.ternmq.jdbc.send.JdbcRecallHandle;
+import io.ternmq.jdbc.send.KeyBarrier;
 import io.ternmq.jdbc.sql.SentId;
 import io.ternmq.jdbc.sql.SqlTransaction;
 import io.ternmq.runtime.EngineMQ;
@@ -38,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +55,12 @@ final class JdbcOutbox implements TransactionOutbox {
     /** An older backlog is a problem even if this process sees no failure. */
     private static final Duration BACKLOG_AGE_MAX = Duration.ofMinutes(1);
 
+    /** The relay has just taken what was due, so a send that still waits after this time would not get its turn. */
+    private static final Duration CLOSE_TIME = Duration.ofSeconds(2);
+
+    /** A send's own timeout is at most this long, and ends its wait. */
+    private static final Duration HELD_MAX = Duration.ofDays(365);
+
     private final JdbcEngine engine;
     private final TernMQ database;
     private final String name;
@@ -59,6 +68,7 @@ final class JdbcOutbox implements TransactionOutbox {
     private final OutboxTables tables;
     private final OutboxStore store;
     private final OutboxRelay relay;
+    private final KeyBarrier barrier;
     private final ProblemList problems;
 
     /** Starts to relay. Closing the outbox closes the engine. */
@@ -79,6 +89,12 @@ final class JdbcOutbox implements TransactionOutbox {
                 () -> Awaiting.get(EngineMQ.engineOf(target).destination()),
                 settings.poll(),
                 settings.heartbeat());
+        this.barrier = new KeyBarrier(
+                engine.outboxParts().querying(),
+                new RelayedBacklog(store, relay),
+                engine::schedule,
+                engine::nanoTime,
+                HELD_MAX);
         relay.start();
     }
 
@@ -108,11 +124,23 @@ final class JdbcOutbox implements TransactionOutbox {
     }
 
     @Override
-    public SendReceipt send(OutgoingMessage message, Object resource) {
-        if (OWN_TRANSACTION.equals(resource)) {
-            return inOwnTransaction(connection -> send(message, connection));
-        }
+    public @Nullable CompletableFuture<Void> whenRelayed(List<OutgoingMessage> messages, Duration timeout) {
+        List<KeyBarrier.Key> keys = OutboxEnvelopes.keysBefore(messages);
+        return keys.isEmpty()
+                ? null
+                : barrier.enter(
+                        keys,
+                        messages.stream().mapToLong(each -> each.body().length).sum());
+    }
 
+    @Override
+    public List<SendReceipt> send(List<OutgoingMessage> messages, Object resource) {
+        return OWN_TRANSACTION.equals(resource)
+                ? inOwnTransaction(connection -> send(messages, connection))
+                : messages.stream().map(each -> store(each, resource)).toList();
+    }
+
+    private SendReceipt store(OutgoingMessage message, Object resource) {
         Message envelope = OutboxEnvelopes.wrap(store.topic(), message);
         Object transaction = EnvelopeFormat.mark(envelope)
                 .<Object>map(mark -> new MarkedJoin(resource, mark))
@@ -130,7 +158,7 @@ final class JdbcOutbox implements TransactionOutbox {
     }
 
     @Override
-    public Optional<String> recallHandle(String id, Instant deliverAt) {
+    public Optional<String> recallHandle(String topic, String id, Instant deliverAt) {
         return engine.recallHandle(NameEscaping.escape(store.topic()), id, deliverAt)
                 .map(handle -> HANDLE_PREFIX + handle);
     }
@@ -242,6 +270,7 @@ final class JdbcOutbox implements TransactionOutbox {
     public void close() {
         try (database) {
             relay.close();
+            barrier.close(CLOSE_TIME);
         }
     }
 }

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import javax.sql.DataSource;
 
 /**
@@ -62,25 +62,23 @@ public final class JdbcProvider implements EngineProvider {
                 Optional.empty(),
                 all,
                 database instanceof String ? Optional.empty() : Optional.of(database));
-        Address address = Address.parse(database instanceof String url ? url : SCHEME + ':');
-        BiFunction<TernMQ, String, TransactionOutbox> opener = (target, user) -> {
-            JdbcEngine engine = engine(address, options, parsed);
-            try {
-                return new JdbcOutbox(engine, own, parsed, target, user);
-            } catch (RuntimeException e) {
-                engine.close();
-                throw e;
-            }
-        };
-        if (!isOnDemand) {
-            return EngineMQ.withOutbox(queue, opener);
-        }
-        DatabaseAddress source = DatabaseAddress.of(address, options);
-        return EngineMQ.withOutbox(
-                queue,
-                (target, user) -> new OnDemandOutbox(
-                                source, parsed.prefix(), () -> opener.apply(target, user), System::nanoTime)
-                        .start());
+        DatabaseAddress address =
+                DatabaseAddress.of(Address.parse(database instanceof String url ? url : SCHEME + ':'), options);
+        return EngineMQ.withOutbox(queue, (target, user) -> {
+            Function<DatabaseAddress, TransactionOutbox> opener = source -> {
+                JdbcEngine engine =
+                        engine(source, options, parsed, opened -> opened.setup().logWarnings());
+                try {
+                    return new JdbcOutbox(engine, own, parsed, target, user);
+                } catch (RuntimeException e) {
+                    engine.close();
+                    throw e;
+                }
+            };
+            return isOnDemand
+                    ? new OnDemandOutbox(address, parsed.prefix(), opener, System::nanoTime).start()
+                    : opener.apply(address);
+        });
     }
 
     /** @throws IllegalArgumentException if {@link #openForServer} would reject a setting */
@@ -118,8 +116,13 @@ public final class JdbcProvider implements EngineProvider {
                     "tls: with a JDBC URL (expected: the driver's TLS options in the URL, such as "
                             + "sslmode=verify-full)");
         }
+        return engine(DatabaseAddress.of(address, options), options, settings, check);
+    }
+
+    private static JdbcEngine engine(
+            DatabaseAddress address, OpenOptions options, JdbcSettings settings, Consumer<Database> check) {
         try {
-            Database database = Database.open(DatabaseAddress.of(address, options), settings);
+            Database database = Database.open(address, settings);
             check.accept(database);
             return new JdbcEngine(
                     database,

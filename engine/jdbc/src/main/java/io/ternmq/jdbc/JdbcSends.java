@@ -13,7 +13,9 @@ import io.ternmq.jdbc.send.DueMover;
 import io.ternmq.jdbc.send.JdbcRecallHandle;
 import io.ternmq.jdbc.send.JobChange;
 import io.ternmq.jdbc.send.JobSends;
+import io.ternmq.jdbc.send.KeyBarrier;
 import io.ternmq.jdbc.send.RouteMark;
+import io.ternmq.jdbc.send.WaitingKeys;
 import io.ternmq.jdbc.send.WaitingMessages;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.NewMessage;
@@ -41,6 +43,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -52,6 +55,7 @@ record JdbcSends(
         DeduplicatedSends deduplicated,
         JobSends jobs,
         DueMover mover,
+        KeyBarrier barrier,
         TransactionBinding transactions,
         RetentionStatus retention,
         DatabaseClock databaseClock,
@@ -115,12 +119,33 @@ record JdbcSends(
                         return receipt;
                     });
         }
-        if (topic.deduplicationMs() > 0 && !message.message().properties().containsKey(PropertyNames.REDRIVEN_FROM)) {
-            return deduplicated.appendOne(
-                    topic, part.partition(), row, message.id(), message.routeSize(), onDeduplicated);
+        return afterCommitted(topic, List.of(row), () -> {
+            if (topic.deduplicationMs() > 0
+                    && !message.message().properties().containsKey(PropertyNames.REDRIVEN_FROM)) {
+                return deduplicated.appendOne(
+                        topic, part.partition(), row, message.id(), message.routeSize(), onDeduplicated);
+            }
+            return appender.append(part.partition(), List.of(row), message.routeSize())
+                    .thenApply(stored ->
+                            new SendReceipt(message.id(), part.partition(), stored.first(), Optional.empty()));
+        });
+    }
+
+    /** Appends behind the messages with the same keys that transactions have committed, and that still wait. */
+    private <T> CompletableFuture<T> afterCommitted(
+            JdbcTopic topic, List<NewMessage> rows, Supplier<CompletableFuture<T>> append) {
+        List<KeyBarrier.Key> keys = new ArrayList<>(rows.size());
+        long bytes = 0;
+        for (NewMessage row : rows) {
+            String key = WaitingKeys.keyIn(row.props());
+            if (!key.isEmpty()) {
+                keys.add(new KeyBarrier.Key(topic.name(), key));
+            }
+            bytes += row.sizeBytes();
         }
-        return appender.append(part.partition(), List.of(row), message.routeSize())
-                .thenApply(stored -> new SendReceipt(message.id(), part.partition(), stored.first(), Optional.empty()));
+        return keys.isEmpty() && barrier.isEmpty()
+                ? append.get()
+                : barrier.enter(keys, bytes).thenCompose(_ -> append.get());
     }
 
     private JobChange change(Partition selected, OutgoingMessage message, SendOptions options) {
@@ -209,6 +234,11 @@ record JdbcSends(
             }
             rows.add(row(each, Map.of()));
         }
+        return afterCommitted(topic, rows, () -> append(topic, partition, messages, rows));
+    }
+
+    private CompletableFuture<List<SendReceipt>> append(
+            JdbcTopic topic, Partition partition, List<OutgoingMessage> messages, List<NewMessage> rows) {
         if (topic.deduplicationMs() > 0) {
             return deduplicated.append(
                     topic,
@@ -228,7 +258,6 @@ record JdbcSends(
     CompletableFuture<Optional<List<SendReceipt>>> sendAcross(
             List<Partition> partitions, List<OutgoingMessage> messages) {
         JdbcTopic topic = topics.topicOf(partitions.get(0));
-        int routeSize = messages.get(0).routeSize();
         List<JdbcPartition> parts = IntStream.range(0, messages.size())
                 .mapToObj(i -> admit(partitions.get(i), messages.get(i).message()))
                 .toList();
@@ -238,6 +267,12 @@ record JdbcSends(
         if (parts.stream().anyMatch(each -> each.log() != parts.get(0).log())) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
+        return afterCommitted(topic, rows, () -> appendAcross(topic, targets, messages, rows));
+    }
+
+    private CompletableFuture<Optional<List<SendReceipt>>> appendAcross(
+            JdbcTopic topic, List<Partition> targets, List<OutgoingMessage> messages, List<NewMessage> rows) {
+        int routeSize = messages.get(0).routeSize();
         if (topic.deduplicationMs() > 0) {
             return deduplicated
                     .append(

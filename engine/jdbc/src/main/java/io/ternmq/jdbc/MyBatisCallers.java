@@ -9,12 +9,19 @@ import java.util.List;
 
 /**
  * Recognises code that manages MyBatis sessions itself. A session hands out the pool's own connection and leaves no
- * trace on the thread, so the classes on the stack are searched for a reference to it. Slow.
+ * trace on the thread, so the classes on the stack are searched for a reference to it. Thread-safe.
  */
 final class MyBatisCallers {
 
     private static final String SESSION = "org/apache/ibatis/session/SqlSession";
     private static final String HANDLE_ONCE = "io.ternmq.OnceTransaction";
+
+    private static final ClassValue<Boolean> REFERS_TO_SESSION = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return refersToSession(type);
+        }
+    };
 
     private MyBatisCallers() {}
 
@@ -26,7 +33,7 @@ final class MyBatisCallers {
                         .distinct()
                         .toList());
         return callers.stream().noneMatch(type -> type.getName().equals(HANDLE_ONCE))
-                && callers.stream().anyMatch(MyBatisCallers::refersToSession);
+                && callers.stream().anyMatch(REFERS_TO_SESSION::get);
     }
 
     private static boolean refersToSession(Class<?> type) {

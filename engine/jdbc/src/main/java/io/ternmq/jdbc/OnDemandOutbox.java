@@ -7,6 +7,7 @@ import io.ternmq.OutboxMessages;
 import io.ternmq.RecallResult;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.SendReceipt;
+import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
 import io.ternmq.UnsupportedException;
 import io.ternmq.admin.HealthProblem;
@@ -14,6 +15,8 @@ import io.ternmq.engine.DaemonThreads;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.engine.TransactionOutbox;
+import io.ternmq.jdbc.outbox.OutboxEnvelopes;
+import io.ternmq.jdbc.sql.BorrowedConnection;
 import io.ternmq.jdbc.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -24,6 +27,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -31,7 +35,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,16 +45,24 @@ import org.slf4j.LoggerFactory;
  */
 final class OnDemandOutbox implements TransactionOutbox {
     private static final Logger LOG = LoggerFactory.getLogger(OnDemandOutbox.class);
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(15);
+    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
-    // Opening needs two connections of the pool, and each transaction that waits for it holds one. So all but the first
-    // give up early, and the first before a pool's usual timeout of 30 s.
-    private static final Duration FIRST_WAIT = Duration.ofSeconds(20);
-    private static final Duration OTHERS_WAIT = Duration.ofSeconds(5);
+    /**
+     * New tables are not used for this long. By then every instance has seen them, and keeps its direct sends behind
+     * their messages.
+     */
+    private static final Duration NOTICE = LOOK_EVERY.multipliedBy(3).dividedBy(2);
 
-    private final DatabaseAddress address;
+    /** Less than a pool's usual timeout of 30 s. */
+    private static final Duration OPENING_WAIT = Duration.ofSeconds(25);
+
+    /** Without a spare connection, the opening may need those of its callers, so all but the first give up early. */
+    private static final Duration CROWDED_WAIT = Duration.ofSeconds(5);
+
+    private final DatabaseAddress pool;
+    private final SpareConnection address;
     private final String prefix;
-    private final Supplier<TransactionOutbox> opener;
+    private final Function<DatabaseAddress, TransactionOutbox> opener;
     private final LongSupplier nanoTime;
     private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -59,12 +70,31 @@ final class OnDemandOutbox implements TransactionOutbox {
     /** Why the database cannot hold an outbox; null unless that is known. */
     private volatile @Nullable String unsupported;
 
+    /** What the last look that succeeded has found. */
+    private volatile Tables tables = Tables.UNKNOWN;
+
+    /** Messages are stored from this time on; see {@link #NOTICE}. */
+    private volatile long usableNanos;
+
     private volatile boolean hasWarned;
     private @Nullable FutureTask<TransactionOutbox> opening;
     private long openingNanos;
 
-    OnDemandOutbox(DatabaseAddress address, String prefix, Supplier<TransactionOutbox> opener, LongSupplier nanoTime) {
-        this.address = address;
+    private enum Tables {
+        UNKNOWN,
+        ABSENT,
+        /** They have appeared while this instance was running. */
+        NEW,
+        OLD
+    }
+
+    OnDemandOutbox(
+            DatabaseAddress address,
+            String prefix,
+            Function<DatabaseAddress, TransactionOutbox> opener,
+            LongSupplier nanoTime) {
+        this.pool = address;
+        this.address = new SpareConnection(address, nanoTime);
         this.prefix = prefix;
         this.opener = opener;
         this.nanoTime = nanoTime;
@@ -72,59 +102,101 @@ final class OnDemandOutbox implements TransactionOutbox {
 
     /** Opens the outbox if its tables exist, now or later. A database that is down does not prevent the start. */
     OnDemandOutbox start() {
-        openIfTablesExist();
+        try {
+            pool.initialize();
+            openIfTablesExist();
+        } catch (SQLException | RuntimeException e) { // the application's DataSource may throw anything
+            onLookFailed(e);
+        }
         DaemonThreads.start("ternmq-outbox-watch", this::watch);
         return this;
     }
 
     private void watch() {
-        try {
+        try (address) {
             while (!isOpen() && isSupported() && !closed.await(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
-                openIfTablesExist();
+                try {
+                    openIfTablesExist();
+                } catch (SQLException | RuntimeException e) {
+                    onLookFailed(e);
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void openIfTablesExist() {
-        try {
-            if (!isOpen() && hasTables()) {
+    private void openIfTablesExist() throws SQLException {
+        if (isOpen() || isOpening()) {
+            return;
+        }
+        if (hasTables()) {
+            var _ = opened();
+        } else if (isSupported()) {
+            address.keep();
+        }
+    }
 
-                var _ = opened();
-            }
-        } catch (SQLException | RuntimeException e) { // the application's DataSource may throw anything
-            if (!hasWarned && closed.getCount() > 0) {
-                hasWarned = true;
-                LOG.warn("Cannot look for messages in the outbox '{}…', retrying: {}", prefix, e.toString());
-            }
+    private synchronized boolean isOpening() {
+        return opening != null && !opening.isDone();
+    }
+
+    private void onLookFailed(Exception failure) {
+        if (failure instanceof IllegalStateException && tables == Tables.UNKNOWN) {
+            tables = Tables.ABSENT; // a DataSource that only routes to tenants leads to no outbox
+        }
+        if (!hasWarned && closed.getCount() > 0) {
+            hasWarned = true;
+            LOG.warn("Cannot look for messages in the outbox '{}…', retrying: {}", prefix, failure.toString());
         }
     }
 
     /** Asks the catalog, because the database would log a query of a missing table as an error. */
     private boolean hasTables() throws SQLException {
-        try (Connection connection = address.connect()) {
-            String product = connection.getMetaData().getDatabaseProductName();
-            String select = switch (product.toLowerCase(Locale.ROOT)) {
-                case "postgresql" -> "SELECT 1 WHERE to_regclass(?) IS NOT NULL";
-                case "mariadb", "mysql" ->
-                    "SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = ?";
-                default -> null;
-            };
-            if (select == null) {
-                unsupported = "outbox: in " + product + " (expected: PostgreSQL, MariaDB or MySQL)";
-                return false;
+        if (address.isKept()) {
+            try (BorrowedConnection borrowed = address.borrow()) {
+                return hasTables(borrowed.connection());
             }
-            try (PreparedStatement statement = connection.prepareStatement(select)) {
-                statement.setString(1, prefix + "version");
-                try (ResultSet rows = statement.executeQuery()) {
-                    return rows.next();
-                }
+        }
+        try (Connection connection = address.connect()) {
+            return hasTables(connection);
+        }
+    }
+
+    private boolean hasTables(Connection connection) throws SQLException {
+        String product = connection.getMetaData().getDatabaseProductName();
+        String select = switch (product.toLowerCase(Locale.ROOT)) {
+            case "postgresql" -> "SELECT 1 WHERE to_regclass(?) IS NOT NULL";
+            case "mariadb", "mysql" ->
+                "SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = ?";
+            default -> null;
+        };
+        if (select == null) {
+            unsupported = "outbox: in " + product + " (expected: PostgreSQL, MariaDB or MySQL)";
+            return false;
+        }
+        try (PreparedStatement statement = connection.prepareStatement(select)) {
+            statement.setString(1, prefix + "version");
+            try (ResultSet rows = statement.executeQuery()) {
+                boolean exists = rows.next();
+                onLook(exists);
+                return exists;
             }
         }
     }
 
+    private synchronized void onLook(boolean exists) {
+        if (tables == Tables.UNKNOWN || tables == Tables.ABSENT) {
+            Tables present = tables == Tables.ABSENT ? Tables.NEW : Tables.OLD;
+            tables = exists ? present : Tables.ABSENT;
+        }
+    }
+
     private TransactionOutbox opened() {
+        return opened(OPENING_WAIT);
+    }
+
+    private TransactionOutbox opened(Duration timeout) {
         TransactionOutbox known = outbox;
         if (known != null) {
             return known;
@@ -137,9 +209,10 @@ final class OnDemandOutbox implements TransactionOutbox {
                 opening = new FutureTask<>(this::open);
                 openingNanos = nanoTime.getAsLong();
                 DaemonThreads.start("ternmq-outbox-open", opening);
-                waitNanos = FIRST_WAIT.toNanos();
+                waitNanos = timeout.toNanos();
             } else {
-                waitNanos = openingNanos + OTHERS_WAIT.toNanos() - nanoTime.getAsLong();
+                Duration longest = address.isKept() ? OPENING_WAIT : CROWDED_WAIT;
+                waitNanos = Math.min(timeout.toNanos(), openingNanos + longest.toNanos() - nanoTime.getAsLong());
             }
             attempt = opening;
         }
@@ -173,7 +246,10 @@ final class OnDemandOutbox implements TransactionOutbox {
             throw SqlFailures.of("the outbox could not be opened", e);
         }
         requireUsable();
-        TransactionOutbox created = opener.get();
+        TransactionOutbox created = opener.apply(address);
+        address.close(); // the outbox now has a reserve of its own
+        onLook(true);
+        usableNanos = nanoTime.getAsLong() + (tables == Tables.NEW ? NOTICE.toNanos() : 0);
         synchronized (this) {
             if (closed.getCount() > 0) {
                 outbox = created;
@@ -205,8 +281,49 @@ final class OnDemandOutbox implements TransactionOutbox {
     }
 
     @Override
-    public SendReceipt send(OutgoingMessage message, Object resource) {
-        return opened().send(message, resource);
+    public boolean tryOpen() {
+        try {
+            var _ = opened();
+            return true;
+        } catch (UnsupportedException e) {
+            unsupported = String.valueOf(e.getMessage());
+            return false;
+        } catch (TernMQException e) {
+            if (tables != Tables.ABSENT) {
+                throw e;
+            }
+            LOG.warn("Sending without an outbox, because none can be created: {}", e.toString());
+            return false;
+        }
+    }
+
+    @Override
+    public List<SendReceipt> send(List<OutgoingMessage> messages, Object resource) {
+        TransactionOutbox open = opened();
+        try {
+            var _ = closed.await(usableNanos - nanoTime.getAsLong(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new UnavailableException("interrupted while opening the outbox", e);
+        }
+        return open.send(messages, resource);
+    }
+
+    @Override
+    public @Nullable CompletableFuture<Void> whenRelayed(List<OutgoingMessage> messages, Duration timeout) {
+        if (!isOpen()) {
+            if (tables == Tables.ABSENT
+                    || !isSupported()
+                    || OutboxEnvelopes.keysBefore(messages).isEmpty()) {
+                return null;
+            }
+            if (tables == Tables.UNKNOWN) {
+                throw new UnavailableException(
+                        "not sent to '" + messages.getFirst().message().topic()
+                                + "', because earlier messages with its key may wait in the outbox, whose database is unreachable");
+            }
+        }
+        return opened(timeout).whenRelayed(messages, timeout);
     }
 
     @Override
@@ -215,8 +332,8 @@ final class OnDemandOutbox implements TransactionOutbox {
     }
 
     @Override
-    public Optional<String> recallHandle(String id, Instant deliverAt) {
-        return opened().recallHandle(id, deliverAt);
+    public Optional<String> recallHandle(String topic, String id, Instant deliverAt) {
+        return opened().recallHandle(topic, id, deliverAt);
     }
 
     @Override
@@ -251,6 +368,7 @@ final class OnDemandOutbox implements TransactionOutbox {
             closed.countDown();
             known = outbox;
         }
+        address.close();
         if (known != null) {
             known.close();
         }

@@ -14,6 +14,8 @@ final class TransactionBinding {
 
     private static final boolean HAS_SPRING = isPresent("org.springframework.jdbc.datasource.DataSourceUtils");
 
+    private static final boolean HAS_MYBATIS = isPresent("org.apache.ibatis.session.SqlSession");
+
     private final DatabaseIdentity identity;
 
     TransactionBinding(DatabaseIdentity identity) {
@@ -32,11 +34,14 @@ final class TransactionBinding {
             if (resource instanceof DataSource source) {
                 return with(source, action);
             }
+            if (HAS_MYBATIS && MyBatisSessions.isSession(resource)) {
+                return action.apply(checked(MyBatisSessions.connectionForWriting(resource)));
+            }
         } catch (SQLException e) {
             throw new UnavailableException("the connection cannot be joined: " + e.getMessage(), e);
         }
         throw new UnsupportedException("joining a " + resource.getClass().getName()
-                + " (expected: a java.sql.Connection or a javax.sql.DataSource)");
+                + " (expected: a java.sql.Connection, a javax.sql.DataSource or a MyBatis SqlSession)");
     }
 
     private <T> T with(DataSource source, Function<Connection, T> action) throws SQLException {
@@ -76,11 +81,18 @@ final class TransactionBinding {
         }
     }
 
-    /** Returns whether the resource seems to belong to a MyBatis session that no transaction manager controls. Slow. */
-    boolean isOfPlainMyBatis(Object resource) {
-        return resource instanceof Connection
+    /**
+     * Rejects the connection of a MyBatis session that no transaction manager controls. A session that has seen no write
+     * does not roll back, and commits when it is closed, even after an exception.
+     */
+    void requireSeenByMyBatis(Object resource) {
+        if (HAS_MYBATIS
+                && resource instanceof Connection
                 && !(HAS_SPRING && SpringTransaction.isActive())
-                && MyBatisCallers.isOnStack();
+                && MyBatisCallers.isOnStack()) {
+            throw new InvalidRequestException("once: a Connection in code that uses a MyBatis SqlSession (expected: the"
+                    + " session itself, which otherwise commits the record even if the handler throws; or handleOnce)");
+        }
     }
 
     private Connection checked(Connection connection) throws SQLException {

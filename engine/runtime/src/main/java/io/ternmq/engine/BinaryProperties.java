@@ -20,6 +20,10 @@ public final class BinaryProperties {
     public static final Set<String> NAMES = Set.of(
             PropertyNames.BINARY_KEY, PropertyNames.BINARY_HEADERS, PropertyNames.NULL_BODY, PropertyNames.EMPTY_BODY);
 
+    /** The properties that can hold a message's routing key. The first one that is present does. */
+    public static final List<String> KEY_NAMES =
+            List.of(PropertyNames.SHARDING_KEY, PropertyNames.KEYS, PropertyNames.BINARY_KEY);
+
     private BinaryProperties() {}
 
     /**

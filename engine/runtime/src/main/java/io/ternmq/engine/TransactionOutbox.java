@@ -6,9 +6,11 @@ import io.ternmq.RecallResult;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.SendReceipt;
 import io.ternmq.admin.HealthProblem;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -33,14 +35,30 @@ public interface TransactionOutbox extends AutoCloseable {
         return true;
     }
 
-    /** The receipt has neither a partition nor an offset. */
-    SendReceipt send(OutgoingMessage message, Object resource);
+    /** Opens the outbox if necessary. Returns false if there is none, and none can be created. */
+    default boolean tryOpen() {
+        return true;
+    }
+
+    /** Stores messages in their order. The receipts have neither a partition nor an offset. */
+    List<SendReceipt> send(List<OutgoingMessage> messages, Object resource);
+
+    /**
+     * Tells when messages may go directly to the queue, because all that were committed with their keys before this
+     * call have been relayed. The futures of a key complete in the order of the calls, on a thread that must not be
+     * blocked. The caller may complete a future to give up.
+     *
+     * @param timeout how long to block while an existing outbox is being opened
+     * @return null if they may go at once
+     */
+    @Nullable
+    CompletableFuture<Void> whenRelayed(List<OutgoingMessage> messages, Duration timeout);
 
     /** Returns whether a recall handle is from {@link #send}. */
     boolean hasIssued(String handle);
 
     /** Returns the handle of a delayed message that will be sent with this id and time. */
-    Optional<String> recallHandle(String id, Instant deliverAt);
+    Optional<String> recallHandle(String topic, String id, Instant deliverAt);
 
     /** @param resource may be null only for a handle that this outbox has issued */
     RecallResult recall(String topic, String handle, @Nullable Object resource);

@@ -40,6 +40,7 @@ import io.ternmq.runtime.send.OpenTransactions;
 import io.ternmq.runtime.send.SendGate;
 import io.ternmq.runtime.send.SendPlan;
 import io.ternmq.spi.OpenOptions;
+import io.ternmq.spi.TransactionSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -65,11 +66,13 @@ public final class EngineMQ implements TernMQ {
     private final Converters converters;
     private final MessagePreparer messagePreparer;
     private final SendPlan plan;
-    private final EngineProducer producer;
+    private final EngineProducer direct;
+    private final @Nullable TransactionSource transactions;
+    private final Producer producer;
     private final ConsumerRegistry consumers;
-    private final OpenReceivers openReceivers = new OpenReceivers();
-    private final List<Runnable> closers = new CopyOnWriteArrayList<>();
-    private final AtomicBoolean closed = new AtomicBoolean();
+    private final OpenReceivers openReceivers;
+    private final List<Runnable> closers;
+    private final AtomicBoolean closed;
 
     private EngineMQ(Engine stored, OpenOptions options, @Nullable TransactionOutbox outbox) {
         this.outbox = outbox;
@@ -82,8 +85,41 @@ public final class EngineMQ implements TernMQ {
         this.messagePreparer = new MessagePreparer(
                 contextPropagation, converters, new MessageIds(engine.clock()), engine.queueClock());
         this.plan = SendPlan.of(options.sendInterceptors());
-        this.producer = new EngineProducer(sendGate, plan, messagePreparer, outbox, null);
+        this.direct = newProducer(plan);
+        this.transactions = null;
+        this.producer = direct;
         this.consumers = new ConsumerRegistry(engine, contextPropagation, converters);
+        this.openReceivers = new OpenReceivers();
+        this.closers = new CopyOnWriteArrayList<>();
+        this.closed = new AtomicBoolean();
+    }
+
+    /** Creates a view that shares everything but the transactions that it follows. */
+    private EngineMQ(EngineMQ shared, TransactionSource transactions) {
+        this.outbox = shared.outbox;
+        this.stored = shared.stored;
+        this.engine = shared.engine;
+        this.sendGate = shared.sendGate;
+        this.options = shared.options;
+        this.converters = shared.converters;
+        this.messagePreparer = shared.messagePreparer;
+        this.plan = shared.plan;
+        this.direct = shared.direct;
+        this.transactions = transactions;
+        this.producer = direct.following(transactions);
+        this.consumers = shared.consumers;
+        this.openReceivers = shared.openReceivers;
+        this.closers = shared.closers;
+        this.closed = shared.closed;
+    }
+
+    private EngineProducer newProducer(SendPlan chosen) {
+        return new EngineProducer(
+                sendGate,
+                chosen,
+                messagePreparer,
+                outbox,
+                options.transactions().isPresent());
     }
 
     /** Wraps an engine. Closing the result closes the engine. */
@@ -190,13 +226,19 @@ public final class EngineMQ implements TernMQ {
     public ProducerBuilder producer() {
         return new EngineProducerBuilder(plan, chosen -> {
             engine.onProducerOpened(chosen.timeout());
-            return new EngineProducer(sendGate, chosen, messagePreparer, outbox, null);
+            EngineProducer opened = newProducer(chosen);
+            return transactions == null ? opened : opened.following(transactions);
         });
     }
 
     @Override
+    public TernMQ following(TransactionSource source) {
+        return new EngineMQ(this, Objects.requireNonNull(source, "source"));
+    }
+
+    @Override
     public Producer joining(Object resource) {
-        return new EngineProducer(sendGate, plan.withAttempts(1), messagePreparer, outbox, resource);
+        return direct.joining(resource);
     }
 
     @Override
@@ -228,15 +270,7 @@ public final class EngineMQ implements TernMQ {
 
     @Override
     public Transaction prepare(Message message) {
-        if (options.transactions().isEmpty()) {
-            throw new IllegalStateException(
-                    "transactions: no checker (expected: one set with TernMQ.at(…).transactions(group, "
-                            + "checker), to resolve transactions left pending by a crash)");
-        }
-        if (message.isDelayed()) {
-            throw new IllegalArgumentException("message: delayed (expected: none in a transaction)");
-        }
-        return producer.prepare(message);
+        return direct.prepare(message);
     }
 
     @Override
@@ -244,14 +278,14 @@ public final class EngineMQ implements TernMQ {
         if (message.isDelayed()) {
             throw delayedRequest();
         }
-        return new EngineReceivedMessage(producer.request(message, timeout), converters);
+        return new EngineReceivedMessage(direct.request(message, timeout), converters);
     }
 
     @Override
     public CompletableFuture<ReceivedMessage> requestAsync(Message message, Duration timeout) {
         return message.isDelayed()
                 ? CompletableFuture.failedFuture(delayedRequest())
-                : producer.requestAsync(message, timeout)
+                : direct.requestAsync(message, timeout)
                         .thenApply(answer -> new EngineReceivedMessage(answer, converters));
     }
 

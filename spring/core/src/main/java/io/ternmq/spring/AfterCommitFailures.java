@@ -31,8 +31,8 @@ final class AfterCommitFailures implements TransactionSynchronization {
         }
     }
 
-    void notSent(Object queue, Message message, RuntimeException cause) {
-        messages.add(message);
+    void notSent(Object queue, List<Message> unsent, RuntimeException cause) {
+        messages.addAll(unsent);
         record(queue, cause);
     }
 

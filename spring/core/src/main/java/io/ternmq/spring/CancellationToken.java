@@ -2,7 +2,9 @@ package io.ternmq.spring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ternmq.JobResult;
 import io.ternmq.Producer;
+import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -21,12 +23,12 @@ record CancellationToken(String topic, String handle) {
         return new CancellationToken(topic, JOB + jobKey);
     }
 
-    void cancelWith(Producer producer) {
+    RecallResult cancelWith(Producer producer) {
         if (handle.startsWith(JOB)) {
-            producer.cancel(topic, handle.substring(JOB.length()));
-        } else {
-            producer.recall(topic, handle);
+            JobResult result = producer.cancel(topic, handle.substring(JOB.length()));
+            return result == JobResult.CANCELLED ? RecallResult.CANCELLED : RecallResult.UNKNOWN;
         }
+        return handle.isEmpty() ? RecallResult.DELIVERED : producer.recall(topic, handle);
     }
 
     static CancellationToken of(SendReceipt receipt) {

@@ -1,10 +1,11 @@
 package io.ternmq.spring;
 
 import io.ternmq.Message;
-import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
 import io.ternmq.Transaction;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
@@ -14,9 +15,9 @@ import org.slf4j.LoggerFactory;
  */
 sealed interface PendingOperation {
 
-    /** Whether the operation is only held in memory until the commit, and executed afterwards. */
-    default boolean isDeferred() {
-        return false;
+    /** Returns how many messages or cancellations are only held in memory until the commit. */
+    default int deferredCount() {
+        return 0;
     }
 
     /** May throw to roll the transaction back. */
@@ -32,18 +33,16 @@ sealed interface PendingOperation {
     }
 
     /**
-     * A message that is sent after the commit.
+     * Messages that are sent after the commit.
      *
      * @param queue identifies the destination queue, so that further operations on an unreachable queue can fail
      *     without waiting
      */
-    record DeferredSend(
-            Object queue, Message message, Supplier<SendReceipt> send, CompletableFuture<SendReceipt> receipt)
+    record DeferredSend<T>(Object queue, List<Message> messages, Supplier<T> send, CompletableFuture<T> receipt)
             implements PendingOperation {
-
         @Override
-        public boolean isDeferred() {
-            return true;
+        public int deferredCount() {
+            return messages.size();
         }
 
         @Override
@@ -52,7 +51,7 @@ sealed interface PendingOperation {
                 failures.failIfUnavailable(queue);
                 receipt.complete(send.get());
             } catch (RuntimeException e) { // also catches exceptions from interceptors and converters
-                failures.notSent(queue, message, e);
+                failures.notSent(queue, messages, e);
                 receipt.completeExceptionally(e);
             }
         }
@@ -67,8 +66,8 @@ sealed interface PendingOperation {
     record DeferredCancellation(Object queue, String token, Runnable cancel) implements PendingOperation {
 
         @Override
-        public boolean isDeferred() {
-            return true;
+        public int deferredCount() {
+            return 1;
         }
 
         @Override
@@ -83,20 +82,6 @@ sealed interface PendingOperation {
 
         @Override
         public void rollback() {}
-    }
-
-    /** A message that is already stored in the transaction. The commit only has to complete its receipt. */
-    record JoinedSend(SendReceipt stored, CompletableFuture<SendReceipt> receipt) implements PendingOperation {
-
-        @Override
-        public void commit(AfterCommitFailures failures) {
-            receipt.complete(stored);
-        }
-
-        @Override
-        public void rollback() {
-            receipt.cancel(false);
-        }
     }
 
     /** An asynchronous send that failed at once. If the caller ignores its future, the transaction must not commit. */
@@ -116,36 +101,42 @@ sealed interface PendingOperation {
         public void rollback() {}
     }
 
-    /** A half message. If it cannot be committed or rolled back here, the transaction checker resolves it later. */
-    record PreparedSend(Transaction half, CompletableFuture<SendReceipt> receipt) implements PendingOperation {
-
+    /**
+     * Messages that have joined the transaction, or are half messages. If one of those cannot be committed or rolled back
+     * here, the transaction checker resolves it later.
+     */
+    record StoredSend<T>(List<Transaction> halves, T result, CompletableFuture<T> receipt) implements PendingOperation {
         @Override
         public void commit(AfterCommitFailures failures) {
-            try {
-                half.commit();
-                receipt.complete(half.receipt());
-            } catch (TernMQException e) {
-                leaveToChecker(e);
-            }
+            end(Transaction::commit);
+            receipt.complete(result);
         }
 
         @Override
         public void rollback() {
             receipt.cancel(false);
-            try {
-                half.rollback();
-            } catch (TernMQException e) {
-                leaveToChecker(e);
-            }
+            end(Transaction::rollback);
         }
 
         @Override
         public void abandon() {
-            leaveToChecker(new IllegalStateException("the outcome of the transaction is unknown"));
+            halves.forEach(half ->
+                    leaveToChecker(half, new IllegalStateException("the outcome of the transaction is unknown")));
+            receipt.cancel(false);
         }
 
-        private void leaveToChecker(Exception cause) {
-            LoggerFactory.getLogger(PreparedSend.class)
+        private void end(Consumer<Transaction> decision) {
+            for (Transaction half : halves) {
+                try {
+                    decision.accept(half);
+                } catch (TernMQException e) {
+                    leaveToChecker(half, e);
+                }
+            }
+        }
+
+        private void leaveToChecker(Transaction half, Exception cause) {
+            LoggerFactory.getLogger(StoredSend.class)
                     .warn(
                             "Leaving message {} to the transaction checker: {}",
                             half.receipt().id(),

@@ -1,6 +1,5 @@
 package io.ternmq.spring;
 
-import io.ternmq.SendReceipt;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -31,15 +30,15 @@ final class PendingReceipts {
         DEADLOCK_CHECK.execute(this::checkDeadlock);
     }
 
-    Receipt<SendReceipt> add(SendReceipt provisional) {
-        Receipt<SendReceipt> receipt = new Receipt<>();
+    <T> Receipt<T> add(T provisional) {
+        Receipt<T> receipt = new Receipt<>();
         receipt.release = () -> receipt.complete(provisional);
         futures.add(receipt);
         return receipt;
     }
 
-    Receipt<SendReceipt> failed(RuntimeException failure) {
-        Receipt<SendReceipt> receipt = new Receipt<>();
+    <T> Receipt<T> failed(RuntimeException failure) {
+        Receipt<T> receipt = new Receipt<>();
         receipt.completeExceptionally(failure);
         return receipt;
     }

@@ -1,14 +1,14 @@
 package io.ternmq.spring;
 
-import io.ternmq.BodyConverter;
+import io.ternmq.JobResult;
 import io.ternmq.Message;
 import io.ternmq.Producer;
+import io.ternmq.RecallResult;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.beans.factory.BeanFactoryUtils;
@@ -35,10 +35,18 @@ public final class TernTemplate {
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
-    private final TransactionalSender sender;
+    private final TernMQ queue;
+    private final Producer producer;
+    private final TransactionPolicy policy;
 
-    private TernTemplate(TransactionalSender sender) {
-        this.sender = sender;
+    private TernTemplate(TernMQ queue, Producer producer, TransactionPolicy policy) {
+        this.queue = queue.following(policy);
+        this.producer = producer.following(policy);
+        this.policy = policy;
+    }
+
+    private TernTemplate with(TransactionPolicy newPolicy) {
+        return new TernTemplate(queue, producer, newPolicy);
     }
 
     /**
@@ -47,28 +55,17 @@ public final class TernTemplate {
      * @param queue not closed by the template
      */
     public TernTemplate(TernMQ queue) {
-        this(new TransactionalSender(queue, queue, TransactionMode.AUTO, null, List.of(), null, false));
+        this(queue, queue, new TransactionPolicy(queue, TransactionMode.AUTO, null, false));
     }
 
     /**
      * Uses a custom producer.
      *
-     * @param newProducer a producer of the same queue; not used for joined and prepared messages
+     * @param newProducer a producer of the same queue
      * @return a copy
      */
     public TernTemplate by(Producer newProducer) {
-        return new TernTemplate(sender.withProducer(newProducer, null));
-    }
-
-    /**
-     * Uses a custom producer that has a canary lane.
-     *
-     * @param newProducer as for {@link #by(Producer)}
-     * @param lane the producer's lane, which joined and prepared messages then get too
-     * @return a copy
-     */
-    public TernTemplate by(Producer newProducer, String lane) {
-        return new TernTemplate(sender.withProducer(newProducer, lane));
+        return new TernTemplate(queue, newProducer, policy);
     }
 
     /**
@@ -84,7 +81,7 @@ public final class TernTemplate {
                                 .length
                         == 0
                 ? this
-                : new TernTemplate(sender.withReactiveTransactions());
+                : with(policy.withReactiveTransactions());
     }
 
     /**
@@ -94,7 +91,7 @@ public final class TernTemplate {
      * @return a copy in {@link TransactionMode#JOINED}
      */
     public TernTemplate joining(Object dataSource) {
-        return new TernTemplate(sender.withMode(TransactionMode.JOINED, dataSource));
+        return with(policy.withMode(TransactionMode.JOINED, dataSource));
     }
 
     /**
@@ -107,19 +104,7 @@ public final class TernTemplate {
         if (newMode == TransactionMode.JOINED) {
             throw new IllegalArgumentException("mode: JOINED (expected: joining(dataSource))");
         }
-        return new TernTemplate(sender.withMode(newMode, newMode == TransactionMode.AUTO ? sender.dataSource() : null));
-    }
-
-    /**
-     * Makes {@code send} convert a message's body at once, even if the message is only sent after the commit. A
-     * conversion failure then rolls the transaction back, and later changes to the body object do not affect the
-     * message.
-     *
-     * @param newConverters the converters that the queue was opened with
-     * @return a copy
-     */
-    public TernTemplate converting(List<BodyConverter> newConverters) {
-        return new TernTemplate(sender.withConverters(newConverters));
+        return with(policy.withMode(newMode, newMode == TransactionMode.AUTO ? policy.dataSource() : null));
     }
 
     /**
@@ -127,10 +112,11 @@ public final class TernTemplate {
      *
      * @param topic the destination
      * @param body  bytes, a string, or an object that is written as JSON
+     * @return as for {@link #send(Message)}
      * @throws TernMQException as for {@link #send(Message)}
      */
-    public void send(String topic, Object body) {
-        send(Message.to(topic).body(body));
+    public SendReceipt send(String topic, Object body) {
+        return send(Message.to(topic).body(body));
     }
 
     /**
@@ -140,10 +126,11 @@ public final class TernTemplate {
      * @param topic the destination
      * @param key   the business key, such as an order id
      * @param body  bytes, a string, or an object that is written as JSON
+     * @return as for {@link #send(Message)}
      * @throws TernMQException as for {@link #send(Message)}
      */
-    public void send(String topic, String key, Object body) {
-        send(Message.to(topic).key(key).body(body));
+    public SendReceipt send(String topic, String key, Object body) {
+        return send(Message.to(topic).key(key).body(body));
     }
 
     /**
@@ -153,10 +140,11 @@ public final class TernTemplate {
      * @param topic the destination
      * @param key   the business key, such as an order id
      * @param body  bytes, a string, or an object that is written as JSON
+     * @return as for {@link #send(Message)}
      * @throws TernMQException as for {@link #send(Message)}
      */
-    public void sendOrdered(String topic, String key, Object body) {
-        send(Message.to(topic).key(key).orderingGroup(key).body(body));
+    public SendReceipt sendOrdered(String topic, String key, Object body) {
+        return send(Message.to(topic).key(key).orderingGroup(key).body(body));
     }
 
     /**
@@ -165,21 +153,23 @@ public final class TernTemplate {
      * @param topic the destination
      * @param body  bytes, a string, or an object that is written as JSON
      * @param delay positive, up to ten years
+     * @return as for {@link #send(Message)}
      * @throws TernMQException as for {@link #send(Message)}
      */
-    public void sendDelayed(String topic, Object body, Duration delay) {
-        send(Message.to(topic).body(body).delay(delay));
+    public SendReceipt sendDelayed(String topic, Object body, Duration delay) {
+        return send(Message.to(topic).body(body).delay(delay));
     }
 
     /**
      * Sends a message.
      *
      * @param message the message
+     * @return the receipt. In a transaction, only its id, topic, recall handle and job result are reliable
      * @throws TernMQException if it cannot be sent. If the send is deferred until the commit, a failure is instead
      *     thrown by the commit, as a {@link NotSentAfterCommitException}
      */
-    public void send(Message message) {
-        sender.send(message);
+    public SendReceipt send(Message message) {
+        return producer.send(message);
     }
 
     /**
@@ -208,7 +198,7 @@ public final class TernTemplate {
         if (!message.isDelayed()) {
             throw new IllegalArgumentException("message: not delayed (expected: a delay or a delivery time)");
         }
-        SendReceipt receipt = sender.sendForReceipt(message);
+        SendReceipt receipt = producer.send(message);
         return message.job()
                 .map(job -> CancellationToken.ofJob(receipt.partition().topic(), job.key()))
                 .orElseGet(() -> CancellationToken.of(receipt))
@@ -221,15 +211,13 @@ public final class TernTemplate {
      * whether the message it receives is relevant.
      *
      * @param token from {@link #sendCancellable(Message)}
+     * @return whether the message was cancelled; {@link RecallResult#UNKNOWN} if that is decided after the commit
      * @throws IllegalArgumentException if it is not such a token
      * @throws TernMQException if the queue fails. If the cancellation is deferred until the commit, a failure is
      *     instead thrown by the commit, as a {@link NotSentAfterCommitException}
      */
-    public void cancel(String token) {
-        CancellationToken parsed = CancellationToken.parse(Objects.requireNonNull(token, "token"));
-        if (!parsed.handle().isEmpty()) {
-            sender.cancel(parsed);
-        }
+    public RecallResult cancel(String token) {
+        return CancellationToken.parse(Objects.requireNonNull(token, "token")).cancelWith(producer);
     }
 
     /**
@@ -238,11 +226,11 @@ public final class TernTemplate {
      *
      * @param topic  the topic of the job
      * @param jobKey the job key
+     * @return as for {@link Producer#cancel}
      * @throws TernMQException as for {@link #cancel(String)}
      */
-    public void cancel(String topic, String jobKey) {
-        var _ = Message.to(topic).replacing(jobKey); // rejects an invalid key before the commit
-        sender.cancel(CancellationToken.ofJob(topic, jobKey));
+    public JobResult cancel(String topic, String jobKey) {
+        return producer.cancel(topic, jobKey);
     }
 
     /**
@@ -268,7 +256,7 @@ public final class TernTemplate {
      * @return completes when the message is stored
      */
     public CompletableFuture<SendReceipt> sendAsync(Message message) {
-        return sender.sendAsync(message);
+        return producer.sendAsync(message);
     }
 
     /**
@@ -296,15 +284,15 @@ public final class TernTemplate {
      * @throws io.ternmq.OutcomeUnknownException if there is no response in time
      */
     public ReceivedMessage request(Message request, Duration timeout) {
-        return sender.queue().request(request, timeout);
+        return queue.request(request, timeout);
     }
 
     /**
-     * Returns the queue. Its own operations ignore Spring's transactions.
+     * Returns the queue. Its sends and cancellations follow Spring's transactions as this template's do.
      *
      * @return the queue that this template sends to
      */
     public TernMQ queue() {
-        return sender.queue();
+        return queue;
     }
 }

@@ -1,6 +1,6 @@
 package io.ternmq.spring;
 
-/** How {@link TernTemplate} treats a message that is sent inside a Spring transaction. */
+/** How a {@link TernTemplate} or a {@link io.ternmq.TernMQ} bean treats a send inside a Spring transaction. */
 public enum TransactionMode {
 
     /**
@@ -19,7 +19,7 @@ public enum TransactionMode {
 
     /**
      * The message is stored immediately as a half message and becomes visible after the commit. If the process crashes
-     * in between, the {@link io.ternmq.TransactionChecker} resolves it.
+     * in between, the {@link io.ternmq.TransactionChecker} resolves it. A cancellation throws.
      */
     PREPARED,
 

@@ -19,7 +19,7 @@ import org.springframework.core.Ordered;
 import org.springframework.transaction.support.TransactionSynchronization;
 
 /**
- * Holds the sends and cancellations, from any template, that wait for the outcome of one Spring transaction. Owned by
+ * Holds the sends and cancellations, from any producer, that wait for the outcome of one Spring transaction. Owned by
  * the transaction's thread.
  *
  * <p>The scope is the first synchronization of its transaction. It therefore learns of the commit before any callback
@@ -176,13 +176,11 @@ final class TransactionScope implements TransactionSynchronization, BooleanSuppl
     }
 
     void add(PendingOperation operation) {
-        if (operation.isDeferred()) {
-            if (deferredCount == DEFERRED_COUNT_MAX) {
-                throw new IllegalStateException("messages: more than " + DEFERRED_COUNT_MAX
-                        + " in one transaction (expected: fewer, or a mode other than after-commit)");
-            }
-            deferredCount++;
+        if (deferredCount + operation.deferredCount() > DEFERRED_COUNT_MAX) {
+            throw new IllegalStateException("messages: more than " + DEFERRED_COUNT_MAX
+                    + " in one transaction (expected: fewer, or a mode other than after-commit)");
         }
+        deferredCount += operation.deferredCount();
         if (failures == null) {
             failures = new AfterCommitFailures();
             registerSynchronization(failures);
@@ -225,7 +223,7 @@ final class TransactionScope implements TransactionSynchronization, BooleanSuppl
         List<PendingOperation> tail = operations.subList(index, operations.size());
         List<PendingOperation> removed = List.copyOf(tail);
         tail.clear();
-        removed.forEach(operation -> deferredCount -= operation.isDeferred() ? 1 : 0);
+        removed.forEach(operation -> deferredCount -= operation.deferredCount());
         return removed;
     }
 

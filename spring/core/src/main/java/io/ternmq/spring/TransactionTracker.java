@@ -9,7 +9,7 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.jta.JtaTransactionManager;
 
 /**
- * Notifies {@link TernTemplate} when a transaction begins. The starter and {@code @EnableTernMQ} attach the tracker to
+ * Notifies templates and queues when a transaction begins. The starter and {@code @EnableTernMQ} attach the tracker to
  * every transaction manager bean; for any other manager, call {@code manager.addListener(new TransactionTracker())}.
  *
  * <p>The tracker matters when a new transaction begins inside a completion callback of a finished transaction. Without

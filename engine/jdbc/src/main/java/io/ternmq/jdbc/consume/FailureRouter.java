@@ -18,20 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
-/**
- * Routes failed messages to the retry or dead-letter topic. Thread-safe.
- *
- * @param observer is told of each message that a member is about to retry
- */
+/** Routes failed messages to the retry or dead-letter topic. Thread-safe. */
 record FailureRouter(
-        JdbcTopics topics,
-        Appender appender,
-        WaitingMessages waiting,
-        DatabaseClock clock,
-        FailureRecorder recorder,
-        Consumer<StoredMessage> observer) {
+        JdbcTopics topics, Appender appender, WaitingMessages waiting, DatabaseClock clock, FailureRecorder recorder) {
 
     /** The same limit as on a server. */
     private static final int REASON_CHARS_MAX = 300;

@@ -9,7 +9,6 @@ import io.ternmq.engine.Engine.Scheduler;
 import io.ternmq.engine.Futures;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.MemberOptions;
-import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.message.RowFilters;
 import io.ternmq.jdbc.read.LogPoller;
@@ -38,7 +37,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -78,8 +76,7 @@ public final class JdbcConsumers implements AutoCloseable {
             WaitingMessages waiting,
             DatabaseClock clock,
             InstantSource localClock,
-            Scheduler scheduler,
-            Consumer<StoredMessage> failures) {}
+            Scheduler scheduler) {}
 
     /**
      * Starts the heartbeat.
@@ -101,8 +98,7 @@ public final class JdbcConsumers implements AutoCloseable {
                 dependencies.appender(),
                 dependencies.waiting(),
                 dependencies.clock(),
-                new FailureRecorder(dependencies.reading(), new FailureRows(dialect), time),
-                dependencies.failures());
+                new FailureRecorder(dependencies.reading(), new FailureRows(dialect), time));
         this.processes = new Processes(dialect, dependencies.clock(), process, time.lease());
         this.assignor = new PartitionAssignor(
                 dialect,

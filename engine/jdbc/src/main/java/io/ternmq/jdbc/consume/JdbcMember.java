@@ -260,7 +260,6 @@ final class JdbcMember implements GroupMember {
 
     @Override
     public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax, String reason) {
-        failed.observer().accept(lease.message());
         if (failed.isExhausted(lease.message(), group, attemptsMax)) {
             return deadLetter(lease, reason);
         }
@@ -286,7 +285,6 @@ final class JdbcMember implements GroupMember {
 
     @Override
     public CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax, String reason) {
-        failed.observer().accept(message);
         return delay.isNegative() || failed.isExhausted(message, group, attemptsMax)
                 ? failed.deadLetter(message, group, reason).thenAccept(copy -> {})
                 : failed.sendBack(message, group, delay, reason);

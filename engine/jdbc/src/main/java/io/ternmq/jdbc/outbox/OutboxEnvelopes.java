@@ -13,6 +13,8 @@ import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.message.PropertiesJson;
+import io.ternmq.jdbc.send.KeyBarrier;
+import io.ternmq.jdbc.send.WaitingKeys;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
 import io.ternmq.protocol.naming.Names;
@@ -22,8 +24,10 @@ import io.ternmq.runtime.message.EpochMillis;
 import io.ternmq.runtime.message.OutgoingProperties;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -84,7 +88,26 @@ public final class OutboxEnvelopes {
         } catch (IllegalArgumentException e) {
             throw new InvalidRequestException(String.valueOf(e.getMessage()), e);
         }
-        return Message.to(outbox).orderingGroup(stored + ':' + key.hashCode()).property(TOPIC, topic);
+        return Message.to(outbox).orderingGroup(orderingKey(topic, key)).property(TOPIC, topic);
+    }
+
+    private static String orderingKey(String topic, String key) {
+        return NameEscaping.escape(topic) + ':' + key.hashCode();
+    }
+
+    /** Returns the keys of the envelopes that these messages must not overtake. */
+    public static List<KeyBarrier.Key> keysBefore(List<OutgoingMessage> messages) {
+        List<KeyBarrier.Key> keys = new ArrayList<>();
+        for (OutgoingMessage each : messages) {
+            JobRequest job = each.job();
+            String key = job != null ? job.key() : each.message().routingKey();
+            if (!key.isEmpty()) {
+                String props = PropertiesJson.write(Map.of(
+                        PropertyNames.SHARDING_KEY, orderingKey(each.message().topic(), key)));
+                keys.add(new KeyBarrier.Key("", WaitingKeys.keyIn(props)));
+            }
+        }
+        return keys;
     }
 
     /** Empty for a message that something other than an outbox has sent to the outbox's topic. */

@@ -53,7 +53,7 @@ record OutboxRows(Dialect dialect, LongSupplier nanoTime) {
     private static final long PAGE_BYTES_PLANNED = 3 << 20;
 
     private static final String SIZE = "octet_length(body) + octet_length(props)";
-    private static final String IS_OF_OUTBOX = "(half IS NULL OR half LIKE '" + TAKEN + "%')";
+    static final String IS_OF_OUTBOX = "(half IS NULL OR half LIKE '" + TAKEN + "%')";
 
     /** The pseudo group id under which {@code tern_once} records the delayed messages that were taken. */
     private static final int TAKEN_GROUP = -3;

@@ -136,6 +136,12 @@ public final class DueMover {
         scheduleAtMost(Duration.ofMillis(Math.min(pauseMax.toMillis(), Math.max(0, dueMs - clock.nowMs()))));
     }
 
+    /** Polls at once, and also finds the rows of a long transaction, which a probe would miss. Session thread only. */
+    void scanNow() {
+        isIdle = false;
+        scheduleAtMost(Duration.ZERO);
+    }
+
     private synchronized void later(Duration after) {
         if (next != null) {
             next.cancel();

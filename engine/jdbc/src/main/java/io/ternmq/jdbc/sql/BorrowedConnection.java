@@ -15,7 +15,7 @@ public final class BorrowedConnection implements AutoCloseable {
     /** Detects a database that has died without closing its sockets. */
     private static final int NETWORK_TIMEOUT_MS = 30_000;
 
-    private final Connection pooled;
+    private final Step release;
     private Connection connection;
     private final Deque<Step> restoring = new ArrayDeque<>();
 
@@ -31,14 +31,19 @@ public final class BorrowedConnection implements AutoCloseable {
         BorrowedConnection open() throws SQLException;
     }
 
-    private BorrowedConnection(Connection pooled) {
-        this.pooled = pooled;
-        this.connection = pooled;
+    private BorrowedConnection(Connection connection, Step release) {
+        this.connection = connection;
+        this.release = release;
+    }
+
+    /** Lends this connection. Closing the result restores what was changed through it, and then runs the action. */
+    public BorrowedConnection lend(Runnable onReturn) {
+        return new BorrowedConnection(connection, onReturn::run);
     }
 
     /** Takes ownership of a connection and puts it in auto-commit mode. The connection is closed if this fails. */
     public static BorrowedConnection of(Connection pooled) throws SQLException {
-        BorrowedConnection borrowed = new BorrowedConnection(pooled);
+        BorrowedConnection borrowed = new BorrowedConnection(pooled, pooled::close);
         return borrowed.change(() -> {
             Connection connection = DruidConnections.unwrap(pooled);
             borrowed.connection = connection;
@@ -110,9 +115,13 @@ public final class BorrowedConnection implements AutoCloseable {
 
     @Override
     public void close() {
-        try (pooled) {
-            while (!restoring.isEmpty()) {
-                restoring.pop().run();
+        try {
+            try {
+                while (!restoring.isEmpty()) {
+                    restoring.pop().run();
+                }
+            } finally {
+                release.run();
             }
         } catch (SQLException | RuntimeException e) {
             LOG.debug("A connection could not be restored or closed: {}", e.toString());

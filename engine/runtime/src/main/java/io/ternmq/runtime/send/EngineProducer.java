@@ -5,7 +5,6 @@ import io.ternmq.JobResult;
 import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.Producer;
-import io.ternmq.QueueSelector;
 import io.ternmq.RecallResult;
 import io.ternmq.ReservedSend;
 import io.ternmq.SendReceipt;
@@ -18,40 +17,56 @@ import io.ternmq.engine.SendListener;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.engine.TransactionOutbox;
 import io.ternmq.runtime.message.Awaiting;
+import io.ternmq.spi.TransactionSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The producer through which every kind of send reaches the engine. */
+/** The producer whose sends reach the engine at once, regardless of any transaction. Thread-safe. */
 public final class EngineProducer implements Producer {
 
     /** The extra time that a caller waits beyond the send timeout, to receive the outcome of the last attempt. */
-    private static final Duration GRACE = Duration.ofSeconds(5);
+    static final Duration GRACE = Duration.ofSeconds(5);
 
     private final SendGate sendGate;
     private final Engine engine;
     private final SendPlan plan;
     private final MessagePreparer messagePreparer;
     private final @Nullable TransactionOutbox outbox;
-    private final @Nullable Object resource;
+    private final @Nullable OutboxBarrier barrier;
+    private final boolean hasChecker;
     private final SendInterceptorChain interceptors;
 
+    /** @param hasChecker whether a transaction checker resolves the half messages that a crash leaves */
     public EngineProducer(
             SendGate sendGate,
             SendPlan plan,
             MessagePreparer messagePreparer,
             @Nullable TransactionOutbox outbox,
-            @Nullable Object resource) {
-        this.outbox = outbox;
+            boolean hasChecker) {
         this.sendGate = sendGate;
         this.engine = sendGate.engine();
         this.plan = plan;
         this.messagePreparer = messagePreparer;
-        this.resource = resource;
+        this.outbox = outbox;
+        this.barrier = outbox == null ? null : new OutboxBarrier(outbox, plan.timeout(), engine.callbacks());
+        this.hasChecker = hasChecker;
         this.interceptors = new SendInterceptorChain(plan.interceptors());
+    }
+
+    @Override
+    public Producer following(TransactionSource source) {
+        return new TransactionalProducer(
+                this, messagePreparer, new JoinedSends(engine, plan, interceptors, outbox), source);
+    }
+
+    /** See {@link io.ternmq.TernMQ#joining}. */
+    public Producer joining(Object resource) {
+        return following(new TransactionalProducer.Joining(resource));
     }
 
     @Override
@@ -59,94 +74,74 @@ public final class EngineProducer implements Producer {
         return sendAndWait(messagePreparer.of(message, plan));
     }
 
+    /** Sends one message, or a list. */
+    List<SendReceipt> sendNow(List<UnsentMessage> messages) {
+        List<OutgoingMessage> out = outgoing(messages);
+        return out.size() == 1 ? List.of(sendAndWait(out.getFirst())) : sendAndWait(out);
+    }
+
     @Override
     public ReservedSend reserve(Message message) {
+        return reservation(new UnsentMessage(message, null), false)
+                .sentBy(unsent -> sendNow(List.of(unsent)).getFirst());
+    }
+
+    /** @param isForOutbox whether the message will wait in the outbox, and not in the queue */
+    Reservation reservation(UnsentMessage unsent, boolean isForOutbox) {
+        Message message = unsent.message();
         if (message.job().isPresent() && !message.isDelayed()) { // after the commit, the error would come too late
             throw new InvalidRequestException(
                     messagePreparer.request(message.job().get()).missingDelay());
         }
-        String id = message.id().orElseGet(messagePreparer::nextId);
+        String id = message.id()
+                .orElseGet(() -> Objects.requireNonNullElseGet(unsent.reservedId(), messagePreparer::nextId));
         Message fixed = message.delay()
                 .map(delay -> message.deliverAt(engine.clock().instant().plus(delay)))
                 .orElse(message);
+        if (message.job().isPresent()) {
+            return new Reservation(fixed, OutgoingMessage.jobReceipt(id, fixed.topic(), null));
+        }
         Optional<String> handle = fixed.deliverAt()
-                .flatMap(time -> outbox != null && resource != null
-                        ? outbox.recallHandle(id, time)
+                .flatMap(time -> outbox != null && isForOutbox
+                        ? outbox.recallHandle(fixed.topic(), id, time)
                         : engine.recallHandle(fixed.topic(), id, time));
-        SendReceipt receipt = message.job().isPresent()
-                ? OutgoingMessage.jobReceipt(id, fixed.topic(), null)
-                : new SendReceipt(id, new Partition(fixed.topic(), "", -1), -1, handle);
-        return new ReservedSend() {
-            @Override
-            public SendReceipt receipt() {
-                return receipt;
-            }
-
-            @Override
-            public SendReceipt send() {
-                return sendAndWait(messagePreparer.of(fixed, plan, id));
-            }
-        };
+        return new Reservation(fixed, new SendReceipt(id, new Partition(fixed.topic(), "", -1), -1, handle));
     }
 
     private SendReceipt sendAndWait(OutgoingMessage out) {
-        return resource != null
-                ? sendInTransaction(out, resource)
-                : interceptors.await(attempts(out), plan.timeout().plus(GRACE), List.of(out), EngineProducer::itself);
+        return await(attempts(out), plan.timeout().plus(GRACE), out, EngineProducer::itself);
     }
 
-    /**
-     * Sends within the caller's transaction, on the calling thread, which owns the resource. A missing topic is
-     * created first. The topic remains even if the transaction rolls back.
-     */
-    private SendReceipt sendInTransaction(OutgoingMessage out, Object joined) {
-        return sendInTransaction(List.of(out), joined).get(0);
+    private <T> T await(
+            SendAttempts<T> attempts,
+            Duration timeout,
+            OutgoingMessage out,
+            SendInterceptorChain.Receipts<T> receipts) {
+        List<OutgoingMessage> messages = List.of(out);
+        return interceptors.await(
+                () -> {
+                    awaitOutbox(messages);
+                    return attempts.startAndWait(timeout);
+                },
+                messages,
+                receipts);
     }
 
-    /** Stores a list in its order. After a failure, the caller must roll back the messages before it. */
-    private List<SendReceipt> sendInTransaction(List<OutgoingMessage> batch, Object joined) {
-        List<SendReceipt> receipts;
-        try {
-            receipts = store(batch, joined);
-        } catch (RuntimeException e) { // the application's selector may throw too
-            interceptors.afterSend(batch, e);
-            throw e;
+    private void awaitOutbox(List<OutgoingMessage> messages) {
+        if (barrier != null) {
+            barrier.await(messages);
         }
-        for (int i = 0; i < batch.size(); i++) {
-            interceptors.afterSend(batch.get(i).message(), receipts.get(i), null);
-        }
-        return List.copyOf(receipts);
     }
 
-    private List<SendReceipt> store(List<OutgoingMessage> batch, Object joined) {
-        List<SendReceipt> receipts = new ArrayList<>(batch.size());
-        if (outbox != null) {
-            for (OutgoingMessage each : batch) {
-                receipts.add(outbox.send(each, joined));
-            }
-            return receipts;
-        }
-        Message first = batch.get(0).message();
-        List<Partition> partitions = Awaiting.get(engine.writable(first.topic()), plan.timeout());
-        Partition[] targets = new Partition[batch.size()];
-        QueueSelector selector = (batch.get(0).job() == null ? plan : plan.forJob()).selector();
-        for (ListPart part : ListPart.split(batch, selector)) {
-            Partition partition = selector.select(part.selecting(), partitions);
-            part.indexes().forEach(index -> targets[index] = partition);
-        }
-        for (int i = 0; i < targets.length; i++) {
-            receipts.add(Awaiting.get(engine.send(targets[i], deferred(batch.get(i), partitions.size()), joined)));
-        }
-        return receipts;
+    private <T> CompletableFuture<T> start(SendAttempts<T> attempts, OutgoingMessage out) {
+        return barrier == null ? attempts.start() : barrier.then(List.of(out), attempts::start);
     }
 
     @Override
     public CompletableFuture<SendReceipt> sendAsync(Message message) {
         try {
             OutgoingMessage out = messagePreparer.of(message, plan);
-            return resource != null
-                    ? CompletableFuture.completedFuture(sendInTransaction(out, resource))
-                    : interceptors.observe(attempts(out).start(), out);
+            return interceptors.observe(start(attempts(out), out), out);
         } catch (RuntimeException e) { // from an interceptor or a converter
             return CompletableFuture.failedFuture(e);
         }
@@ -207,29 +202,19 @@ public final class EngineProducer implements Producer {
 
     private void submit(Partition partition, OutgoingMessage out, int routeSize, SendListener<SendReceipt> listener) {
         engine.submit(
-                partition, out.message().isDelayed() ? deferred(out, routeSize) : out.routedAmong(routeSize), listener);
-    }
-
-    /**
-     * Routes a message that reaches its partition only after a delay or a commit. The engine may have to choose the
-     * partition again by then, and knows only the default choice.
-     */
-    private OutgoingMessage deferred(OutgoingMessage out, int routeSize) {
-        return plan.hasDefaultSelector() || out.job() != null ? out.routedAmong(routeSize) : out;
+                partition,
+                out.message().isDelayed() ? plan.deferred(out, routeSize) : out.routedAmong(routeSize),
+                listener);
     }
 
     @Override
     public void sendOneWay(Message message) {
         OutgoingMessage out = messagePreparer.of(message, plan);
-        if (resource != null) { // send synchronously: a failure must reach the transaction's owner
-            var _ = sendInTransaction(out, resource);
-            return;
-        }
         if ((out.job() != null || plan.selector().isBound(out.message()))
                 && !OutgoingMessage.routingKey(out.message()).isEmpty()) {
             // Only a response can tell that the key has moved to another partition.
             interceptors.observe(
-                    attempts(out, plan.withAttempts(1)).start(),
+                    start(attempts(out, plan.withAttempts(1)), out),
                     List.of(out),
                     EngineProducer::none,
                     engine.callbacks());
@@ -246,23 +231,27 @@ public final class EngineProducer implements Producer {
 
     @Override
     public List<SendReceipt> send(List<Message> messages) {
-        List<OutgoingMessage> out = batch(messages);
-        return resource != null
-                ? sendInTransaction(out, resource)
-                : interceptors.await(
-                        () -> new ListSend(sendGate, plan, out)
-                                .startAndWait(plan.timeout().plus(GRACE)),
-                        out,
-                        List::get);
+        return sendAndWait(outgoingList(checkedList(messages)));
+    }
+
+    private List<SendReceipt> sendAndWait(List<OutgoingMessage> out) {
+        return interceptors.await(
+                () -> {
+                    awaitOutbox(out);
+                    return new ListSend(sendGate, plan, out)
+                            .startAndWait(plan.timeout().plus(GRACE));
+                },
+                out,
+                List::get);
     }
 
     @Override
     public CompletableFuture<List<SendReceipt>> sendAsync(List<Message> messages) {
         try {
-            List<OutgoingMessage> out = batch(messages);
-            return resource != null
-                    ? CompletableFuture.completedFuture(sendInTransaction(out, resource))
-                    : interceptors.observe(new ListSend(sendGate, plan, out).start(), out, List::get);
+            List<OutgoingMessage> out = outgoingList(checkedList(messages));
+            var send = new ListSend(sendGate, plan, out);
+            return interceptors.observe(
+                    barrier == null ? send.start() : barrier.then(out, send::start), out, List::get);
         } catch (RuntimeException e) { // from an interceptor, a converter or an invalid batch
             return CompletableFuture.failedFuture(e);
         }
@@ -270,34 +259,41 @@ public final class EngineProducer implements Producer {
 
     @Override
     public RecallResult recall(String topic, String handle) {
-        if (outbox != null && (resource != null || outbox.hasIssued(handle))) {
-            if (!outbox.hasIssued(handle)) {
-                engine.checkRecallHandle(handle);
-            }
-            return outbox.recall(topic, handle, resource);
-        }
-        return Awaiting.get(resource != null ? engine.recall(topic, handle, resource) : engine.recall(topic, handle));
+        return outbox != null && outbox.hasIssued(handle)
+                ? outbox.recall(topic, handle, null)
+                : Awaiting.get(engine.recall(topic, handle));
     }
 
     @Override
     public JobResult cancel(String topic, String jobKey) {
-        OutgoingMessage request = messagePreparer.cancellation(topic, jobKey);
-        boolean isDeferred = outbox != null && resource != null;
-        if (!isDeferred && !Awaiting.get(engine.mayHaveJobs(topic))) {
-            return JobResult.NOT_PENDING;
-        }
-        SendReceipt receipt = resource != null
-                ? store(List.of(request), resource).get(0)
-                : attempts(request).startAndWait(plan.timeout().plus(GRACE));
-        return receipt.jobResult().orElseThrow();
+        return cancel(messagePreparer.cancellation(topic, jobKey));
     }
 
-    private List<OutgoingMessage> batch(List<Message> messages) {
-        check(messages);
+    JobResult cancel(OutgoingMessage request) {
+        awaitOutbox(List.of(request)); // first, because a job in the outbox may create the topic
+        if (!Awaiting.get(engine.mayHaveJobs(request.message().topic()))) {
+            return JobResult.NOT_PENDING;
+        }
+        return attempts(request)
+                .startAndWait(plan.timeout().plus(GRACE))
+                .jobResult()
+                .orElseThrow();
+    }
+
+    /** Runs the interceptors and converters on one message, or on a list. */
+    List<OutgoingMessage> outgoing(List<UnsentMessage> messages) {
+        return messages.size() == 1 ? List.of(outgoing(messages.getFirst())) : outgoingList(messages);
+    }
+
+    private OutgoingMessage outgoing(UnsentMessage unsent) {
+        return messagePreparer.of(unsent.message(), plan, unsent.reservedId());
+    }
+
+    private List<OutgoingMessage> outgoingList(List<UnsentMessage> messages) {
         List<OutgoingMessage> out = new ArrayList<>(messages.size());
         try {
-            for (Message message : messages) {
-                out.add(messagePreparer.of(message, plan));
+            for (UnsentMessage message : messages) {
+                out.add(outgoing(message));
             }
             // validate again, because interceptors may have changed the messages
             check(out.stream().map(OutgoingMessage::message).toList());
@@ -308,9 +304,25 @@ public final class EngineProducer implements Producer {
         return out;
     }
 
-    /** Sends a half message, which must not be delayed, and returns its open transaction. */
+    boolean canPrepare() {
+        return hasChecker;
+    }
+
+    /** See {@link io.ternmq.TernMQ#prepare}. */
     public Transaction prepare(Message message) {
-        OutgoingMessage out = messagePreparer.of(message, plan);
+        return prepare(new UnsentMessage(message, null));
+    }
+
+    Transaction prepare(UnsentMessage unsent) {
+        if (!hasChecker) {
+            throw new IllegalStateException(
+                    "transactions: no checker (expected: one set with TernMQ.at(…).transactions(group, "
+                            + "checker), to resolve transactions left pending by a crash)");
+        }
+        if (unsent.message().isDelayed()) {
+            throw new IllegalArgumentException("message: delayed (expected: none in a transaction)");
+        }
+        OutgoingMessage out = outgoing(unsent);
         if (out.message().isDelayed()) {
             IllegalArgumentException delayed = new IllegalArgumentException(
                     "message: delayed by an interceptor (expected: none in a transaction)");
@@ -321,12 +333,11 @@ public final class EngineProducer implements Producer {
                 sendGate,
                 plan,
                 out.message(),
-                Dispatch.of((partition, routeSize) -> engine.prepare(partition, deferred(out, routeSize))));
+                Dispatch.of((partition, routeSize) -> engine.prepare(partition, plan.deferred(out, routeSize))));
         OpenTransactions.Work work = OpenTransactions.begin(out.id(), engine);
         boolean prepared = false;
         try {
-            HalfMessageHandle half =
-                    interceptors.await(attempts, Awaiting.DEFAULT, List.of(out), (stored, index) -> stored.receipt());
+            HalfMessageHandle half = await(attempts, Awaiting.DEFAULT, out, (stored, index) -> stored.receipt());
             prepared = true;
             return new EngineTransaction(half, work);
         } finally {
@@ -339,14 +350,13 @@ public final class EngineProducer implements Producer {
     /** Sends a request, which must not be delayed, and waits for the reply. */
     public StoredMessage request(Message message, Duration timeout) {
         OutgoingMessage out = messagePreparer.of(message, plan);
-        return interceptors.await(
-                requestAttempts(out, timeout), timeout.plus(plan.timeout()), List.of(out), EngineProducer::none);
+        return await(requestAttempts(out, timeout), timeout.plus(plan.timeout()), out, EngineProducer::none);
     }
 
     public CompletableFuture<StoredMessage> requestAsync(Message message, Duration timeout) {
         try {
             OutgoingMessage out = messagePreparer.of(message, plan);
-            return interceptors.observe(requestAttempts(out, timeout).start(), List.of(out), EngineProducer::none);
+            return interceptors.observe(start(requestAttempts(out, timeout), out), List.of(out), EngineProducer::none);
         } catch (RuntimeException e) { // from an interceptor or a converter
             return CompletableFuture.failedFuture(e);
         }
@@ -365,7 +375,13 @@ public final class EngineProducer implements Producer {
                 .notBlockingClose();
     }
 
-    private void check(List<Message> messages) {
+    /** @throws IllegalArgumentException if the messages cannot be sent as one list */
+    static List<UnsentMessage> checkedList(List<Message> messages) {
+        check(messages);
+        return messages.stream().map(each -> new UnsentMessage(each, null)).toList();
+    }
+
+    private static void check(List<Message> messages) {
         if (messages.isEmpty()) {
             throw new IllegalArgumentException("messages: none (expected: at least one)");
         }

@@ -66,6 +66,16 @@ public final class MessagePreparer {
         }
     }
 
+    /** Fixes the body of a message that is sent later, when the caller may have changed the object or the array. */
+    UnsentMessage withWrittenBody(UnsentMessage unsent) {
+        Message message = unsent.message();
+        if (message.isBodyNull() || message.body() instanceof String) {
+            return unsent;
+        }
+        byte[] body = message.body() instanceof byte[] bytes ? bytes.clone() : converters.write(message.body());
+        return new UnsentMessage(message.body(body), unsent.reservedId());
+    }
+
     /** Fixes the expiry time now, so that it is the same for every attempt, and a wait in an outbox counts. */
     private Map<String, String> expiryOf(Message message) {
         if (!message.expires()) {

@@ -4,7 +4,6 @@ import io.ternmq.Message;
 import io.ternmq.SendInterceptor;
 import io.ternmq.SendReceipt;
 import io.ternmq.engine.OutgoingMessage;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -33,10 +32,6 @@ final class SendInterceptorChain {
     }
 
     /** Runs a blocking send on the caller's thread. */
-    <T> T await(SendAttempts<T> attempts, Duration timeout, List<OutgoingMessage> messages, Receipts<T> receipts) {
-        return await(() -> attempts.startAndWait(timeout), messages, receipts);
-    }
-
     <T> T await(Supplier<T> send, List<OutgoingMessage> messages, Receipts<T> receipts) {
         T result;
         try {

@@ -3,6 +3,7 @@ package io.ternmq.runtime.send;
 import io.ternmq.QueueSelector;
 import io.ternmq.QueueSelectors;
 import io.ternmq.SendInterceptor;
+import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.protocol.send.SendIdentity;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +38,14 @@ public record SendPlan(
 
     boolean hasDefaultSelector() {
         return selector.getClass() == DEFAULT_SELECTOR;
+    }
+
+    /**
+     * Routes a message that reaches its partition only after a delay or a commit. The engine may have to choose the
+     * partition again by then, and knows only the default choice.
+     */
+    OutgoingMessage deferred(OutgoingMessage out, int routeSize) {
+        return hasDefaultSelector() || out.job() != null ? out.routedAmong(routeSize) : out;
     }
 
     public static SendPlan of(List<SendInterceptor> interceptors) {

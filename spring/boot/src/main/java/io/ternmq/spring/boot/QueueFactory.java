@@ -76,7 +76,7 @@ final class QueueFactory {
         if (properties.instance() != null) {
             builder.instance(properties.instance());
         }
-        converters().forEach(builder::converter);
+        ordered(BodyConverter.class).forEach(builder::converter);
         ordered(SendInterceptor.class).forEach(builder::intercept);
         ordered(ConsumeInterceptor.class).forEach(builder::intercept);
         checker(properties).ifPresent(checker -> builder.transactions(producerGroup(properties), checker));
@@ -102,10 +102,6 @@ final class QueueFactory {
         return group != null ? group : applicationName;
     }
 
-    private List<BodyConverter> converters() {
-        return ordered(BodyConverter.class);
-    }
-
     private <T> List<T> ordered(Class<T> type) {
         return beans.getBeanProvider(type).orderedStream().toList();
     }
@@ -120,33 +116,43 @@ final class QueueFactory {
         return wrapFailure(connection, () -> createTemplate(connection, queue));
     }
 
+    /** Returns a template in the mode of the connection that a queue bean belongs to. */
+    TernTemplate forBean(String beanName, TernMQ queue) {
+        String connection = namedProperties.keySet().stream()
+                .filter(name -> beanName.equals(name + NamedConnections.QUEUE_SUFFIX))
+                .findFirst()
+                .orElse("");
+        return inConfiguredMode(connection, queue);
+    }
+
     private TernTemplate createTemplate(String connection, TernMQ queue) {
         ConnectionProperties properties = properties(connection);
-        ProducerBuilder producer = queue.producer()
-                .timeout(properties.producer().timeout())
-                .attempts(properties.producer().attempts());
-        String lane = properties.producer().lane();
-        TernTemplate plain = new TernTemplate(queue).converting(converters()).checking(beans);
-        TernTemplate template = lane == null
-                ? plain.by(producer.open())
-                : plain.by(producer.lane(lane).open(), lane);
-        Object dataSource = dataSources.get(connection);
-        Transactions transactions = properties.transactions();
-        if (transactions == null) {
-            return dataSource == null ? template : template.joining(dataSource).inTransactions(TransactionMode.AUTO);
-        }
-        if ((transactions == Transactions.JOINED || transactions == Transactions.OUTBOX) && dataSource != null) {
-            return template.joining(dataSource);
-        }
-        if (transactions == Transactions.JOINED) {
+        if (properties.transactions() == Transactions.JOINED && !dataSources.containsKey(connection)) {
             throw new IllegalStateException("ternmq.transactions: joined with the address '" + properties.address()
                     + "' (expected: jdbc:, a queue in the database of the application's DataSource)");
         }
-        if (transactions == Transactions.OUTBOX) {
+        if (properties.transactions() == Transactions.OUTBOX && !dataSources.containsKey(connection)) {
             throw new IllegalStateException(
                     "ternmq.transactions: outbox with a TernMQ bean of the application (expected: TernMQBuilder.outbox,"
                             + " and a TernTemplate bean that is joining its DataSource)");
         }
-        return template.inTransactions(TransactionMode.valueOf(transactions.name()));
+        ProducerBuilder producer = queue.producer()
+                .timeout(properties.producer().timeout())
+                .attempts(properties.producer().attempts());
+        String lane = properties.producer().lane();
+        return inConfiguredMode(connection, queue).by((lane == null ? producer : producer.lane(lane)).open());
+    }
+
+    private TernTemplate inConfiguredMode(String connection, TernMQ queue) {
+        TernTemplate template = new TernTemplate(queue).checking(beans);
+        Object dataSource = dataSources.get(connection);
+        TernTemplate joined = dataSource == null ? template : template.joining(dataSource);
+        return switch (properties(connection).transactions()) {
+            case null -> joined.inTransactions(TransactionMode.AUTO);
+            case JOINED, OUTBOX -> joined;
+            case AFTER_COMMIT -> template.inTransactions(TransactionMode.AFTER_COMMIT);
+            case PREPARED -> template.inTransactions(TransactionMode.PREPARED);
+            case IMMEDIATE -> template.inTransactions(TransactionMode.IMMEDIATE);
+        };
     }
 }

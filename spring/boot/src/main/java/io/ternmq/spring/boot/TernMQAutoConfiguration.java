@@ -3,6 +3,7 @@ package io.ternmq.spring.boot;
 import io.ternmq.TernMQ;
 import io.ternmq.spring.TernTemplate;
 import io.ternmq.spring.config.ListenerConfiguration;
+import io.ternmq.spring.config.QueuePostProcessor;
 import io.ternmq.spring.listener.ListenerDefaults;
 import io.ternmq.spring.listener.RetryRules;
 import io.ternmq.spring.listener.TernListenerProcessor;
@@ -16,6 +17,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureAfter;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
@@ -65,6 +67,13 @@ public final class TernMQAutoConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE) // an advisor may bind its properties before all post-processors exist
     static DurationBinding ternDurationBinding() {
         return new DurationBinding();
+    }
+
+    @Bean
+    @ConditionalOnMissingBean(search = SearchStrategy.CURRENT)
+    static QueuePostProcessor ternQueuePostProcessor(ListableBeanFactory beans) {
+        return new QueuePostProcessor((name, queue) ->
+                beans.getBean(TernMQAutoConfiguration.class).queueFactory.forBean(name, queue));
     }
 
     /** Nothing injects a listener. A queue also works unasked: it relays delayed messages and checks transactions. */

@@ -11,6 +11,11 @@ import org.springframework.context.annotation.Configuration;
 final class TemplateConfiguration {
 
     @Bean
+    static QueuePostProcessor ternQueuePostProcessor(ListableBeanFactory beans) {
+        return new QueuePostProcessor((name, queue) -> new TernTemplate(queue).checking(beans));
+    }
+
+    @Bean
     TernTemplate ternTemplate(TernMQ queue, ListableBeanFactory beans) {
         return new TernTemplate(queue).checking(beans);
     }

@@ -1,7 +1,6 @@
 package io.ternmq.spring.test;
 
 import io.ternmq.Admin;
-import io.ternmq.BodyConverter;
 import io.ternmq.Message;
 import io.ternmq.SendInterceptor;
 import io.ternmq.SendReceipt;
@@ -55,11 +54,7 @@ final class TestQueues implements QueueLocation {
         queues.put(connection, queue);
         clocks.add(queue.clock);
         TernMQBuilder builder = TernMQ.at("mem:").using(queue.clock).intercept(queue);
-        if (address.startsWith("jdbc:")) {
-            queue.database = new DatabaseEmulation(
-                    beans.getBeanProvider(BodyConverter.class).orderedStream().toList());
-            queue.database.install(builder);
-        }
+        queue.isDatabase = address.startsWith("jdbc:");
         return new Located(builder, address.equals("jdbc:") ? Optional.of(dataSource(properties)) : Optional.empty());
     }
 
@@ -77,8 +72,9 @@ final class TestQueues implements QueueLocation {
     @Override
     public TernMQ opened(String connection, TernMQ memory) {
         TestQueue queue = Objects.requireNonNull(queues.get(connection));
-        queue.memory = memory;
-        return queue.database == null ? memory : queue.database.decorate(memory);
+        TernMQ opened = queue.isDatabase ? DatabaseEmulation.of(memory) : memory;
+        queue.memory = opened;
+        return opened;
     }
 
     void beginTest() {
@@ -105,7 +101,7 @@ final class TestQueues implements QueueLocation {
         /** The delayed messages of the running test. Those sent at application startup are kept. */
         private final Queue<SendReceipt> delayed = new ConcurrentLinkedQueue<>();
 
-        private @Nullable DatabaseEmulation database;
+        private boolean isDatabase;
         private volatile @Nullable TernMQ memory;
 
         @Override

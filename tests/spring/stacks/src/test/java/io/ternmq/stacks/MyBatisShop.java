@@ -30,23 +30,23 @@ final class MyBatisShop {
         configuration.addMapper(Rows.class);
         SqlSessionFactory sessions = new SqlSessionFactoryBuilder().build(configuration);
         TernMQ mq = setup.open(pool);
-        setup.consume(
-                mq,
-                order -> mq.handleOnce(order, pool::getConnection, connection -> {
-                    try (SqlSession session = sessions.openSession(connection)) {
-                        Faults.mayThrow();
-                        session.getMapper(Rows.class).ship(order.text());
-                        Faults.mayThrow();
-                        mq.joining(connection).send(Message.to(setup.shipped()).body(order.text()));
-                        session.commit();
-                        Faults.mayThrow();
-                    }
-                }));
+        setup.consume(mq, order -> {
+            try (SqlSession session = sessions.openSession()) {
+                if (mq.once(order, session)) {
+                    Faults.mayThrow();
+                    session.getMapper(Rows.class).ship(order.text());
+                    Faults.mayThrow();
+                    mq.joining(session).send(Message.to(setup.shipped()).body(order.text()));
+                }
+                session.commit();
+                Faults.mayThrow();
+            }
+        });
+
         return order -> {
             try (SqlSession session = sessions.openSession()) {
                 session.getMapper(Rows.class).place(order);
-                mq.joining(session.getConnection())
-                        .send(Message.to(setup.orders()).body(order));
+                mq.joining(session).send(Message.to(setup.orders()).body(order));
                 session.commit();
             }
         };

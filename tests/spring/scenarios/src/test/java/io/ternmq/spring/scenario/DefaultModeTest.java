@@ -1,5 +1,10 @@
 package io.ternmq.spring.scenario;
 
+import com.zaxxer.hikari.HikariPoolMXBean;
+import io.ternmq.Producer;
+import io.ternmq.Message;
+import io.ternmq.UnavailableException;
+import io.ternmq.JobResult;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -69,7 +74,7 @@ class DefaultModeTest {
     @Import(Events.class)
     static class Application {
         @Bean
-        DataSource dataSource(Environment environment) {
+        HikariDataSource dataSource(Environment environment) {
             var pool = new HikariDataSource();
             pool.setJdbcUrl(environment.getRequiredProperty("database"));
             pool.setMaximumPoolSize(3);
@@ -87,6 +92,14 @@ class DefaultModeTest {
         @Bean
         TransactionChecker checker() {
             return message -> TransactionChecker.Decision.UNKNOWN;
+        }
+    }
+
+    @Import(Application.class)
+    static class OwnQueue {
+        @Bean
+        TernMQ queue() {
+            return TernMQ.open("mem:");
         }
     }
 
@@ -187,24 +200,74 @@ class DefaultModeTest {
     }
 
     @Test
-    void firstSendsThatHoldTheWholePoolMakeRoomForTheOutbox() {
+    void theOutboxOpensWhileItsFirstSendersHoldTheWholePool() {
         String database = DatabaseServer.shared(DatabaseKind.POSTGRESQL).createDatabase("default_mode_full");
         try (var context = start(Application.class, database, MEMORY)) {
-            var allBegun = new CountDownLatch(3);
-            List<CompletableFuture<Void>> senders = IntStream.range(0, 3)
+            HikariPoolMXBean pool = context.getBean(HikariDataSource.class).getHikariPoolMXBean();
+            var exhausted = new CountDownLatch(1);
+            List<CompletableFuture<Void>> senders = IntStream.range(0, 6)
                     .mapToObj(i -> CompletableFuture.runAsync(
-                            () -> await().atMost(Duration.ofMinutes(1))
-                                    .ignoreException(BusyException.class)
-                                    .untilAsserted(() -> transactions(context).executeWithoutResult(status -> {
-                                        allBegun.countDown();
-                                        await().atMost(Duration.ofMinutes(1)).until(() -> allBegun.getCount() == 0);
-                                        context.getBean(TernTemplate.class).send("orders", "order " + i);
-                                    })),
+                            () -> transactions(context).executeWithoutResult(status -> {
+                                await().atMost(Duration.ofMinutes(1)).until(() -> exhausted.getCount() == 0);
+                                context.getBean(TernTemplate.class).send("orders", "order " + i);
+                            }),
                             task -> new Thread(task).start()))
                     .toList();
-            senders.forEach(CompletableFuture::join);
+            await().atMost(Duration.ofMinutes(1)).until(() -> pool.getThreadsAwaitingConnection() >= 3);
+            exhausted.countDown();
 
-            assertArrive(context, "order 0", "order 1", "order 2");
+            senders.forEach(CompletableFuture::join);
+            assertArrive(context, IntStream.range(0, 6).mapToObj(i -> "order " + i).toArray(String[]::new));
+        }
+    }
+
+    @Test
+    void aKeyedSendFailsRatherThanOvertakeAnOutboxThatIsNotRelayed() {
+        String database = DatabaseServer.shared(DatabaseKind.POSTGRESQL).createDatabase("default_mode_stuck");
+        String noRelay = "--ternmq.settings.outbox.relay=false";
+        try (var first = start(Application.class, database, MEMORY, noRelay);
+                var second = start(Application.class, database, MEMORY, noRelay)) {
+            placeOneAndRollBackAnother(first);
+
+            Producer hasty = second.getBean(TernMQ.class).producer().timeout(Duration.ofMillis(300)).open();
+            Message paid = Message.to("orders").orderingGroup("42").body("paid");
+            assertThatThrownBy(() -> hasty.send(paid)).isInstanceOf(UnavailableException.class);
+            assertThat(hasty.sendAsync(paid))
+                    .failsWithin(Duration.ofMinutes(1))
+                    .withThrowableThat()
+                    .withCauseInstanceOf(UnavailableException.class);
+            second.getBean(TernTemplate.class).sendOrdered("orders", "43", "another key");
+            assertArrive(second, "another key");
+        }
+    }
+
+    @Test
+    void aQueueBeanOfTheApplicationFollowsTransactionsToo() {
+        try (var context = start(OwnQueue.class, H2, "--ternmq.transactions=after-commit")) {
+            TernMQ queue = context.getBean(TernMQ.class);
+            transactions(context).executeWithoutResult(status -> {
+                queue.send(Message.to("orders").body("rolled back"));
+                status.setRollbackOnly();
+            });
+            transactions(context).executeWithoutResult(status -> queue.send(Message.to("orders").body("placed")));
+
+            assertArrive(context, "placed");
+        }
+    }
+
+    @Test
+    void theTemplateReturnsWhatItsJobsHaveDone() {
+        String database = DatabaseServer.shared(DatabaseKind.POSTGRESQL).createDatabase("default_mode_jobs");
+        try (var context = start(Application.class, database, "--ternmq.address=jdbc:")) {
+            TernTemplate messages = context.getBean(TernTemplate.class);
+            Message job = Message.to("timeouts").replacing("42").delay(Duration.ofHours(1)).body("unpaid");
+
+            assertThat(messages.send(job).jobResult()).contains(JobResult.ADDED);
+            transactions(context).executeWithoutResult(status -> {
+                assertThat(messages.send(job).jobResult()).contains(JobResult.REPLACED);
+                assertThat(messages.cancel("timeouts", "42")).isEqualTo(JobResult.CANCELLED);
+            });
+            assertThat(messages.cancel("timeouts", "42")).isEqualTo(JobResult.NOT_PENDING);
         }
     }
 
