@@ -51,7 +51,9 @@ final class TopicSetCommand extends QueueCommand {
     public Integer call() {
         NameArguments.checkTopic(topic);
         TopicAdmin.Change change = options.change(server);
-        return server.administer(context, admin -> {
+        // A database's first read-only topic needs a newer schema.
+        boolean mayChangeSchema = Boolean.FALSE.equals(change.writable()) && !dryRun.isSet();
+        return server.administer(context, mayChangeSchema, server.timeout(), admin -> {
             TopicView before = Lookups.topic(admin, topic);
             Map<String, Object> old = TopicOptions.fields(admin, before);
             if (change.partitions() != null) {

@@ -185,6 +185,9 @@ class DatabaseCommandsTest {
     private static void changesSettingsAndSchedules(ServerCommands tern) {
         tern.succeed("topic set orders --deduplicate 10m");
         assertThat(tern.out()).isEqualTo("topic orders: deduplicate off -> 10m\n");
+        tern.succeed("topic set orders --permission read-only");
+        assertThat(tern.out()).isEqualTo("topic orders: permission read-write -> read-only\n");
+        tern.succeed("topic set orders --permission read-write");
         tern.succeed("group create billing");
         assertThat(tern.out()).isEqualTo("group billing already exists\n");
         tern.succeed("group set billing --consuming off --retries 3");
