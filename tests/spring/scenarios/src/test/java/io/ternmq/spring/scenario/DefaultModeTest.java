@@ -1,21 +1,20 @@
 package io.ternmq.spring.scenario;
 
-import com.zaxxer.hikari.HikariPoolMXBean;
-import io.ternmq.Producer;
-import io.ternmq.Message;
-import io.ternmq.UnavailableException;
-import io.ternmq.JobResult;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.ternmq.BusyException;
+import com.zaxxer.hikari.HikariPoolMXBean;
 import io.ternmq.InvalidRequestException;
+import io.ternmq.JobResult;
+import io.ternmq.Message;
+import io.ternmq.Producer;
 import io.ternmq.Reader;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.TransactionChecker;
+import io.ternmq.UnavailableException;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.spring.TernTemplate;
@@ -217,7 +216,8 @@ class DefaultModeTest {
             exhausted.countDown();
 
             senders.forEach(CompletableFuture::join);
-            assertArrive(context, IntStream.range(0, 6).mapToObj(i -> "order " + i).toArray(String[]::new));
+            assertArrive(
+                    context, IntStream.range(0, 6).mapToObj(i -> "order " + i).toArray(String[]::new));
         }
     }
 
@@ -229,7 +229,10 @@ class DefaultModeTest {
                 var second = start(Application.class, database, MEMORY, noRelay)) {
             placeOneAndRollBackAnother(first);
 
-            Producer hasty = second.getBean(TernMQ.class).producer().timeout(Duration.ofMillis(300)).open();
+            Producer hasty = second.getBean(TernMQ.class)
+                    .producer()
+                    .timeout(Duration.ofMillis(300))
+                    .open();
             Message paid = Message.to("orders").orderingGroup("42").body("paid");
             assertThatThrownBy(() -> hasty.send(paid)).isInstanceOf(UnavailableException.class);
             assertThat(hasty.sendAsync(paid))
@@ -249,7 +252,9 @@ class DefaultModeTest {
                 queue.send(Message.to("orders").body("rolled back"));
                 status.setRollbackOnly();
             });
-            transactions(context).executeWithoutResult(status -> queue.send(Message.to("orders").body("placed")));
+            transactions(context)
+                    .executeWithoutResult(
+                            status -> queue.send(Message.to("orders").body("placed")));
 
             assertArrive(context, "placed");
         }
@@ -260,7 +265,10 @@ class DefaultModeTest {
         String database = DatabaseServer.shared(DatabaseKind.POSTGRESQL).createDatabase("default_mode_jobs");
         try (var context = start(Application.class, database, "--ternmq.address=jdbc:")) {
             TernTemplate messages = context.getBean(TernTemplate.class);
-            Message job = Message.to("timeouts").replacing("42").delay(Duration.ofHours(1)).body("unpaid");
+            Message job = Message.to("timeouts")
+                    .replacing("42")
+                    .delay(Duration.ofHours(1))
+                    .body("unpaid");
 
             assertThat(messages.send(job).jobResult()).contains(JobResult.ADDED);
             transactions(context).executeWithoutResult(status -> {

@@ -97,7 +97,8 @@ final class Application implements AutoCloseable {
         };
         String database = deployment.database == null
                 ? "jdbc:h2:mem:"
-                : DatabaseServer.shared(deployment.database).createDatabase(name("promises"). replace('-', '_'));
+                : DatabaseServer.shared(deployment.database)
+                        .createDatabase(name("promises").replace('-', '_'));
         List<String> settings = new ArrayList<>(List.of(
                 "database=" + database,
                 "suffix=" + suffix(),

@@ -38,12 +38,22 @@ final class ConsumerRows {
     static List<Row> all() {
         List<Row> rows = new ArrayList<>();
         for (Mode mode : MODES) {
-            rows.add(row(mode, "on", "on(String, MessageHandler)", (consumer, topic, handler) ->
-                    consumer.on(topic, handler::handle)));
-            rows.add(row(mode, "ordered", "on(String, Filter, MessageHandler)", (consumer, topic, handler) ->
-                    consumer.on(topic, Filter.all(), handler::handle).ordered()));
-            rows.add(row(mode, "batch", "onBatch(String, Filter, int, BatchHandler)", (consumer, topic, handler) ->
-                    consumer.onBatch(topic, Filter.all(), 2, handler::handleBatch)));
+            rows.add(row(
+                    mode,
+                    "on",
+                    "on(String, MessageHandler)",
+                    (consumer, topic, handler) -> consumer.on(topic, handler::handle)));
+            rows.add(row(
+                    mode,
+                    "ordered",
+                    "on(String, Filter, MessageHandler)",
+                    (consumer, topic, handler) ->
+                            consumer.on(topic, Filter.all(), handler::handle).ordered()));
+            rows.add(row(
+                    mode,
+                    "batch",
+                    "onBatch(String, Filter, int, BatchHandler)",
+                    (consumer, topic, handler) -> consumer.onBatch(topic, Filter.all(), 2, handler::handleBatch)));
         }
         rows.add(annotated("single", true));
         rows.add(annotated("broadcast", false));

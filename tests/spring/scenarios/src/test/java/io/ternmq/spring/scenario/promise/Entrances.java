@@ -93,7 +93,12 @@ final class Entrances {
 
     Set<String> all() {
         Set<String> found = new TreeSet<>();
-        Stream.of(Producer.class, TernMQ.class, TernTemplate.class, ConsumerBuilder.class, TernMQAutoConfiguration.class)
+        Stream.of(
+                        Producer.class,
+                        TernMQ.class,
+                        TernTemplate.class,
+                        ConsumerBuilder.class,
+                        TernMQAutoConfiguration.class)
                 .flatMap(type -> Stream.of(type.getDeclaredMethods()))
                 .filter(Entrances::isEntrance)
                 .forEach(method -> found.add(name(method)));
@@ -119,7 +124,9 @@ final class Entrances {
     }
 
     private static String name(Method method) {
-        return method.getDeclaringClass().getSimpleName() + '.' + method.getName()
+        return method.getDeclaringClass().getSimpleName()
+                + '.'
+                + method.getName()
                 + Stream.of(method.getParameterTypes())
                         .map(Class::getSimpleName)
                         .collect(Collectors.joining(", ", "(", ")"));

@@ -23,7 +23,8 @@ final class KeyedHandler {
 
     static List<Message> messages(String topic, String... bodies) {
         return Stream.of(bodies)
-                .map(body -> Message.to(topic).orderingGroup(body.substring(0, 1)).body(body))
+                .map(body ->
+                        Message.to(topic).orderingGroup(body.substring(0, 1)).body(body))
                 .toList();
     }
 

@@ -95,7 +95,8 @@ class PromisesTest {
             for (boolean commits : List.of(false, true)) {
                 String body = row.entrances() + (commits ? " committed" : " rolled back");
                 Runnable transaction = () -> application.transaction(
-                        commits, () -> row.send().accept(Message.to(topic).key("42").body(body)));
+                        commits,
+                        () -> row.send().accept(Message.to(topic).key("42").body(body)));
                 if (deployment.prepares() && row.kind() == Kind.DELAYED) {
                     assertThatThrownBy(transaction::run).as(body).isInstanceOf(IllegalArgumentException.class);
                 } else {
@@ -118,7 +119,8 @@ class PromisesTest {
         for (Cancellation row : new SenderRows(application).cancellations) {
             for (boolean commits : List.of(false, true)) {
                 String body = row.entrances() + (commits ? " committed" : " rolled back");
-                Runnable cancel = row.schedule().apply(Message.to(topic).key("k" + key++).body(body));
+                Runnable cancel =
+                        row.schedule().apply(Message.to(topic).key("k" + key++).body(body));
                 if (deployment.prepares()) {
                     assertThatThrownBy(() -> application.transaction(commits, cancel))
                             .as(body)
@@ -140,7 +142,9 @@ class PromisesTest {
         Application application = running(deployment);
         String topic = application.newTopic("ordered");
         List<String> sent = new ArrayList<>();
-        for (Send row : withOtherInstance(application).flatMap(rows -> rows.sends.stream()).toList()) {
+        for (Send row : withOtherInstance(application)
+                .flatMap(rows -> rows.sends.stream())
+                .toList()) {
             if (row.kind() == Kind.KEYED) {
                 String key = "order-" + sent.size();
                 String placed = "placed before " + row.entrances();
@@ -163,17 +167,22 @@ class PromisesTest {
         Application application = running(deployment);
         String topic = application.newTopic("timeouts");
         int key = 0;
-        for (Cancellation row :
-                withOtherInstance(application).flatMap(rows -> rows.cancellations.stream()).toList()) {
+        for (Cancellation row : withOtherInstance(application)
+                .flatMap(rows -> rows.cancellations.stream())
+                .toList()) {
             if (row.isByKey()) {
-                Message timeout = Message.to(topic).key("k" + key++).body(row.entrances().toString());
+                Message timeout =
+                        Message.to(topic).key("k" + key++).body(row.entrances().toString());
                 Runnable cancel = row.schedule().apply(timeout);
                 application.transaction(true, () -> application.template().send(SenderRows.job(timeout)));
                 cancel.run();
             }
         }
         application.transaction(
-                true, () -> application.template().send(SenderRows.job(Message.to(topic).key("last").body("last"))));
+                true,
+                () -> application
+                        .template()
+                        .send(SenderRows.job(Message.to(topic).key("last").body("last"))));
 
         await().atMost(PATIENCE).until(() -> pending(application, topic).contains("last"));
         assertThat(pending(application, topic)).containsExactly("last");
@@ -196,7 +205,9 @@ class PromisesTest {
                 }
             }
             for (Run run : runs.values()) {
-                await(run.topic()).atMost(PATIENCE).until(() -> run.handler().ended.contains("a2"));
+                await(run.topic())
+                        .atMost(PATIENCE)
+                        .until(() -> run.handler().ended.contains("a2"));
                 run.consumer().pause().run();
                 application.queue().send(KeyedHandler.messages(run.topic(), "a3", "b1"));
                 run.consumer().resume().run();
@@ -221,8 +232,7 @@ class PromisesTest {
 
     private static Stream<SenderRows> withOtherInstance(Application application) {
         return Stream.concat(
-                Stream.of(new SenderRows(application)),
-                application.otherInstance().map(SenderRows::new).stream());
+                Stream.of(new SenderRows(application)), application.otherInstance().map(SenderRows::new).stream());
     }
 
     private static List<String> pending(Application application, String topic) {

@@ -45,7 +45,8 @@ final class SenderRows {
         producers.put("TernMQAutoConfiguration.ternMQ()", Application::queue);
         producers.put(
                 "TernMQ.producer()",
-                running -> running.queue().producer().timeout(Application.PATIENCE).open());
+                running ->
+                        running.queue().producer().timeout(Application.PATIENCE).open());
         producers.put("TernTemplate.queue()", running -> running.template().queue());
         producers.forEach((name, producer) -> addProducer(name, () -> producer.apply(application)));
 
@@ -62,14 +63,16 @@ final class SenderRows {
 
     @SuppressWarnings("FutureReturnValueIgnored") // a failure shows as a missing message
     private void addProducer(String name, Supplier<Producer> source) {
-        BiConsumer<String, BiConsumer<Producer, Message>> add = (method, send) -> sends.add(
-                new Send(List.of(name, "Producer." + method), Kind.KEYED, message -> send.accept(source.get(), message)));
+        BiConsumer<String, BiConsumer<Producer, Message>> add = (method, send) -> sends.add(new Send(
+                List.of(name, "Producer." + method), Kind.KEYED, message -> send.accept(source.get(), message)));
         add.accept("send(Message)", Producer::send);
         add.accept("sendAsync(Message)", Producer::sendAsync);
         add.accept("sendOneWay(Message)", Producer::sendOneWay);
         add.accept("send(List)", (producer, message) -> producer.send(List.of(message)));
         add.accept("sendAsync(List)", (producer, message) -> producer.sendAsync(List.of(message)));
-        add.accept("reserve(Message)", (producer, message) -> producer.reserve(message).send());
+        add.accept(
+                "reserve(Message)",
+                (producer, message) -> producer.reserve(message).send());
 
         cancellations.add(new Cancellation(List.of(name, "Producer.recall(SendReceipt)"), false, message -> {
             SendReceipt receipt = source.get().send(message.delay(LONG));
@@ -77,7 +80,8 @@ final class SenderRows {
         }));
         cancellations.add(new Cancellation(List.of(name, "Producer.recall(String, String)"), false, message -> {
             SendReceipt receipt = source.get().send(message.delay(LONG));
-            return () -> source.get().recall(message.topic(), receipt.recallHandle().orElseThrow());
+            return () ->
+                    source.get().recall(message.topic(), receipt.recallHandle().orElseThrow());
         }));
         cancellations.add(new Cancellation(List.of(name, "Producer.cancel(String, String)"), true, message -> {
             source.get().send(job(message));
@@ -95,20 +99,37 @@ final class SenderRows {
         List.of(
                         new Method("send(Message)", Kind.KEYED, TernTemplate::send),
                         new Method("sendAsync(Message)", Kind.KEYED, TernTemplate::sendAsync),
-                        new Method("send(String, String, Object)", Kind.KEYED, (template, message) ->
-                                template.send(message.topic(), message.routingKey(), message.body())),
-                        new Method("sendOrdered(String, String, Object)", Kind.KEYED, (template, message) ->
-                                template.sendOrdered(message.topic(), message.routingKey(), message.body())),
-                        new Method("send(String, Object)", Kind.UNKEYED, (template, message) ->
-                                template.send(message.topic(), message.body())),
-                        new Method("sendAsync(String, Object)", Kind.UNKEYED, (template, message) ->
-                                template.sendAsync(message.topic(), message.body())),
-                        new Method("sendDelayed(String, Object, Duration)", Kind.DELAYED, (template, message) ->
-                                template.sendDelayed(message.topic(), message.body(), BRIEFLY)),
-                        new Method("sendCancellable(String, Object, Duration)", Kind.DELAYED, (template, message) ->
-                                template.sendCancellable(message.topic(), message.body(), BRIEFLY)),
-                        new Method("sendCancellable(Message)", Kind.DELAYED, (template, message) ->
-                                template.sendCancellable(message.delay(BRIEFLY))))
+                        new Method(
+                                "send(String, String, Object)",
+                                Kind.KEYED,
+                                (template, message) ->
+                                        template.send(message.topic(), message.routingKey(), message.body())),
+                        new Method(
+                                "sendOrdered(String, String, Object)",
+                                Kind.KEYED,
+                                (template, message) ->
+                                        template.sendOrdered(message.topic(), message.routingKey(), message.body())),
+                        new Method(
+                                "send(String, Object)",
+                                Kind.UNKEYED,
+                                (template, message) -> template.send(message.topic(), message.body())),
+                        new Method(
+                                "sendAsync(String, Object)",
+                                Kind.UNKEYED,
+                                (template, message) -> template.sendAsync(message.topic(), message.body())),
+                        new Method(
+                                "sendDelayed(String, Object, Duration)",
+                                Kind.DELAYED,
+                                (template, message) -> template.sendDelayed(message.topic(), message.body(), BRIEFLY)),
+                        new Method(
+                                "sendCancellable(String, Object, Duration)",
+                                Kind.DELAYED,
+                                (template, message) ->
+                                        template.sendCancellable(message.topic(), message.body(), BRIEFLY)),
+                        new Method(
+                                "sendCancellable(Message)",
+                                Kind.DELAYED,
+                                (template, message) -> template.sendCancellable(message.delay(BRIEFLY))))
                 .forEach(method -> sends.add(new Send(
                         List.of(name, "TernTemplate." + method.signature()),
                         method.kind(),
