@@ -63,7 +63,6 @@ public final class JdbcConsumers implements AutoCloseable {
      * @param checkpointing the session for checkpoints and heartbeats
      * @param appender stores dead letters
      * @param waiting stores messages that are sent back for retry
-     * @param failures is told of each message whose handler has failed, before its retry
      */
     public record Dependencies(
             Session reading,

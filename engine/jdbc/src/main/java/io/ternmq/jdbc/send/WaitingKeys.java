@@ -79,7 +79,7 @@ public final class WaitingKeys {
                     row -> new Rows(row.getString(1), row.getString(2), row.getLong(3), row.getLong(4)),
                     some.toArray()));
         }
-        return found;
+        return Collections.unmodifiableList(found);
     }
 
     private String keyExpression() {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class EngineProducer implements Producer {
 
     /** The extra time that a caller waits beyond the send timeout, to receive the outcome of the last attempt. */
-    static final Duration GRACE = Duration.ofSeconds(5);
+    private static final Duration GRACE = Duration.ofSeconds(5);
 
     private final SendGate sendGate;
     private final Engine engine;

@@ -1,5 +1,6 @@
 package io.ternmq.runtime.send;
 
+import io.ternmq.OutcomeUnknownException;
 import io.ternmq.UnavailableException;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.TransactionOutbox;
@@ -22,9 +23,15 @@ record OutboxBarrier(TransactionOutbox outbox, Duration timeout, Executor callba
 
     /** Blocks until the messages may be sent. */
     void await(List<OutgoingMessage> messages) {
-        CompletableFuture<Void> turn = turn(messages);
-        if (turn != null) {
-            Awaiting.get(turn, timeout.plus(EngineProducer.GRACE));
+        CompletableFuture<Void> relayed = outbox.whenRelayed(messages, timeout);
+        if (relayed == null) {
+            return;
+        }
+        try {
+            Awaiting.get(relayed, timeout);
+        } catch (OutcomeUnknownException timeoutOrInterrupt) { // nothing was sent, so the outcome is known
+            relayed.cancel(false);
+            throw notSent(messages, timeoutOrInterrupt.getCause());
         }
     }
 
@@ -55,16 +62,18 @@ record OutboxBarrier(TransactionOutbox outbox, Duration timeout, Executor callba
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
-        String topic = messages.getFirst().message().topic();
         return relayed == null
                 ? null
                 : relayed.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
                         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                                failure instanceof TimeoutException ? timedOut(topic) : failure));
+                                failure instanceof TimeoutException ? notSent(messages, failure) : failure));
     }
 
-    private UnavailableException timedOut(String topic) {
-        return new UnavailableException("not sent to '" + topic + "' within " + timeout
-                + ", because earlier messages with its key may still wait in the outbox; see 'tern outbox status'");
+    private UnavailableException notSent(List<OutgoingMessage> messages, @Nullable Throwable cause) {
+        return new UnavailableException(
+                "not sent to '" + messages.getFirst().message().topic() + "' within " + timeout
+                        + ", because earlier messages with its key may still wait in the outbox;"
+                        + " see 'tern outbox status'",
+                cause);
     }
 }

@@ -274,7 +274,9 @@ final class TransactionalProducer implements Producer {
                 if (transaction == null) {
                     yield cancel.get();
                 }
-                deferring.accept(transaction, cancel::get);
+                deferring.accept(transaction, () -> {
+                    var _ = cancel.get();
+                });
                 yield unknown;
             }
         };

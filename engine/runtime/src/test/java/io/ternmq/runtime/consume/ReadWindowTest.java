@@ -52,7 +52,7 @@ class ReadWindowTest implements ReadWindow.Owner {
     @MethodSource("seeds")
     void noMessagePassesAnUnfinishedOneOfItsKeyAndNoOffsetPassesAny(long seed) {
         var random = new Random(seed);
-        Ordering ordering = Ordering.values()[random.nextInt(Ordering.values().length)];
+        Ordering ordering = List.of(Ordering.values()).get(random.nextInt(Ordering.values().length));
         var window = new ReadWindow(engine, PARTITION, ordering, 1 + random.nextInt(4), this);
         long readOffset = 0;
         boolean isReading = false;
