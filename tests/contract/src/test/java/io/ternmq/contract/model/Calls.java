@@ -130,7 +130,8 @@ final class Calls extends Part {
             boolean isUnknown = failure instanceof OutcomeUnknownException;
             boolean isOutage = failure instanceof UnavailableException;
             String text = String.valueOf(failure.getMessage());
-            boolean isOverQuota = hasQuota() && text.contains("quota");
+            // A send also waits for earlier messages that a quota holds up in the outbox.
+            boolean isOverQuota = hasQuota() && (text.contains("quota") || text.contains("wait in the outbox"));
             // No request spans shards, so the parts of such a list have results of their own.
             boolean isPartlyRejected = isOverQuota && run.has(Row.SHARDED) && text.contains("partly applied");
             boolean isExplained = isUnknown

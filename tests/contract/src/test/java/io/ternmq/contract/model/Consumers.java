@@ -332,7 +332,7 @@ final class Consumers extends Part implements AutoCloseable {
         Set<String> failedKeys = new HashSet<>();
         for (ReceivedMessage message : batch) {
             String key = ((EngineReceivedMessage) message).stored().orderingKey();
-            if (mode == Mode.LEASES && !key.isEmpty() && failedKeys.contains(key)) {
+            if (mode != Mode.ORDERED_LEASES && !key.isEmpty() && failedKeys.contains(key)) {
                 continue;
             }
             Item item = items.identify(message);

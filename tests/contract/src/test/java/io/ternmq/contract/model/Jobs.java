@@ -177,7 +177,10 @@ final class Jobs extends Part {
                         .isEqualTo(run.has(Row.OUTBOX) ? JobResult.DEFERRED : expected);
             }
         });
-        transactions.awaitRelay(); // a later call outside a transaction would overtake these
+        if (chosen.size() == 2) { // without waiting for the relay, which the cancellation must do itself
+            judge(key, null, calls.call(() -> execute(run.producer(), key, null)));
+        }
+        transactions.awaitRelay();
         updateLedger(key);
     }
 

@@ -91,7 +91,7 @@ final class Pairs {
 
     private static final List<Conflict> CONFLICTS = List.of(
             new Conflict(
-                    "a group that reads by offset has no ordering keys, fair keys or lanes",
+                    "a group that reads by offset has no fair keys or lanes, and its order ends at a rebalance",
                     BY_OFFSET,
                     Set.of(ORDERED, FAIR, LANES)),
             new Conflict(

@@ -155,8 +155,18 @@ final class Transactions extends Part {
             });
         } else {
             commit(last, "joined", Duration.ZERO);
+            sendBehindCommits(last.topic);
         }
         commit(items.next(), QueueModel.UNORDERED, Duration.ofSeconds(3));
+    }
+
+    /** A send outside a transaction has its place in the order of the joined ones. */
+    private void sendBehindCommits(String topic) {
+        for (int i = 0; i < 3; i++) {
+            Item item = items.next(topic);
+            String path = item.message.orderingGroup().isEmpty() ? QueueModel.UNORDERED : "joined";
+            var _ = calls.publish(List.of(item), path, () -> run.producer().send(item.message));
+        }
     }
 
     private void commit(Item item, String path, Duration delay) {
