@@ -349,7 +349,10 @@ public enum ProblemKind {
             "committed messages have not reached the server yet",
             "check that the server is up, that the application can log in, and that the topic accepts messages"),
     OUTBOX_UNAVAILABLE(
-            Weight.DEGRADING, "health", "sends in a transaction fail, and committed messages are not relayed", ""),
+            Weight.DEGRADING,
+            "health",
+            "sends in a transaction or with a key fail, and committed messages are not relayed",
+            ""),
     OUTBOX_STRANDED(Weight.DEGRADING, "health", "committed messages do not reach their server", ""),
     OUTBOX_REJECTED(
             Weight.DEGRADING,

@@ -395,6 +395,16 @@ public final class JdbcEngine implements Engine {
     }
 
     @Override
+    public boolean joinsTransactions() {
+        return true;
+    }
+
+    @Override
+    public void checkJoined(OutgoingMessage message) {
+        adminParts.dialect().checkSize(List.of(sends.row(message, Map.of())));
+    }
+
+    @Override
     public long nanoTime() {
         return nanoTime.getAsLong();
     }

@@ -55,8 +55,8 @@ final class JdbcOutbox implements TransactionOutbox {
     /** An older backlog is a problem even if this process sees no failure. */
     private static final Duration BACKLOG_AGE_MAX = Duration.ofMinutes(1);
 
-    /** The relay has just taken what was due, so a send that still waits after this time would not get its turn. */
-    private static final Duration CLOSE_TIME = Duration.ofSeconds(2);
+    /** As long as closing waits for other pending sends. */
+    private static final Duration CLOSE_TIME = Duration.ofSeconds(10);
 
     /** A send's own timeout is at most this long, and ends its wait. */
     private static final Duration HELD_MAX = Duration.ofDays(365);
@@ -135,9 +135,16 @@ final class JdbcOutbox implements TransactionOutbox {
 
     @Override
     public List<SendReceipt> send(List<OutgoingMessage> messages, Object resource) {
-        return OWN_TRANSACTION.equals(resource)
-                ? inOwnTransaction(connection -> send(messages, connection))
-                : messages.stream().map(each -> store(each, resource)).toList();
+        if (OWN_TRANSACTION.equals(resource)) {
+            return inOwnTransaction(connection -> send(messages, connection));
+        }
+        if (messages.size() > 1) {
+            for (OutgoingMessage each : messages) {
+                engine.checkJoined(
+                        new OutgoingMessage(each.id(), OutboxEnvelopes.wrap(store.topic(), each), each.body()));
+            }
+        }
+        return messages.stream().map(each -> store(each, resource)).toList();
     }
 
     private SendReceipt store(OutgoingMessage message, Object resource) {

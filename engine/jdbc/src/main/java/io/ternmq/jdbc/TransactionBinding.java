@@ -90,8 +90,9 @@ final class TransactionBinding {
                 && resource instanceof Connection
                 && !(HAS_SPRING && SpringTransaction.isActive())
                 && MyBatisCallers.isOnStack()) {
-            throw new InvalidRequestException("once: a Connection in code that uses a MyBatis SqlSession (expected: the"
-                    + " session itself, which otherwise commits the record even if the handler throws; or handleOnce)");
+            throw new InvalidRequestException(
+                    "once: a Connection in code that takes one from a MyBatis SqlSession (expected: the"
+                            + " session itself, which otherwise commits the record even if the handler throws; or handleOnce)");
         }
     }
 

@@ -35,6 +35,14 @@ public interface Engine extends AutoCloseable {
         return false;
     }
 
+    /** Returns whether any resource can be joined. */
+    default boolean joinsTransactions() {
+        return false;
+    }
+
+    /** Throws what a send that joins a transaction would throw for the message's content. Stores nothing. */
+    default void checkJoined(OutgoingMessage message) {}
+
     /** Returns the engine's monotonic time in nanoseconds. Only differences are meaningful. */
     long nanoTime();
 

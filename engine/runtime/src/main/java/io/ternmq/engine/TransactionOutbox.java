@@ -40,7 +40,7 @@ public interface TransactionOutbox extends AutoCloseable {
         return true;
     }
 
-    /** Stores messages in their order. The receipts have neither a partition nor an offset. */
+    /** Stores messages in their order, or none if one is invalid. The receipts have neither a partition nor an offset. */
     List<SendReceipt> send(List<OutgoingMessage> messages, Object resource);
 
     /**

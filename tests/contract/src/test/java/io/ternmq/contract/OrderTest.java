@@ -167,6 +167,30 @@ class OrderTest {
     }
 
     @ParameterizedTest
+    @EnumSource(names = {"SERVER", "POSTGRESQL"})
+    void aPausedGroupRetriesNothingThatAnAssignedPartitionKeeps(Setup setup) {
+        try (TernMQ mq = open(setup)) {
+            mq.send(Message.to("kept").orderingGroup("42").body("paid"));
+            List<Integer> attempts = new CopyOnWriteArrayList<>();
+            mq.consumer("kept")
+                    .allocate(AllocationStrategies.average())
+                    .retry(Retry.every(Duration.ofMillis(1)).attempts(2))
+                    .on("kept", message -> {
+                        if (message.attempt() == 1) {
+                            mq.admin().pauseGroup("kept");
+                        }
+                        attempts.add(message.attempt());
+                        throw new IllegalStateException("the carrier is down");
+                    })
+                    .start();
+
+            await().atMost(PATIENCE).during(Duration.ofMillis(500)).until(() -> attempts.equals(List.of(1)));
+            mq.admin().resumeGroup("kept");
+            await().atMost(PATIENCE).until(() -> attempts.equals(List.of(1, 2)));
+        }
+    }
+
+    @ParameterizedTest
     @EnumSource(names = {"MEMORY", "SERVER", "POSTGRESQL"})
     void aFailingKeyBlocksOnlyItselfAndMessagesWithoutAKeyRunInParallel(Setup setup) throws InterruptedException {
         try (TernMQ mq = open(setup)) {

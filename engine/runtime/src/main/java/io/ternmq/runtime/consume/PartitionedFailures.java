@@ -22,11 +22,11 @@ final class PartitionedFailures implements ReadFailurePolicy {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionedFailures.class);
 
-    private static final Duration RULES_LIFETIME = Duration.ofSeconds(20);
+    private static final Duration RULES_LIFETIME = Duration.ofSeconds(1);
 
     /** What the engine applies to leases by itself. */
-    private record GroupRules(boolean keepsOrder, long attempts) {
-        static final GroupRules DEFAULT = new GroupRules(true, 17);
+    private record GroupRules(boolean keepsOrder, long attempts, boolean isPaused) {
+        static final GroupRules DEFAULT = new GroupRules(true, 17, false);
     }
 
     private final Engine engine;
@@ -34,6 +34,7 @@ final class PartitionedFailures implements ReadFailurePolicy {
     private final GroupMember member;
     private @Nullable GroupRules rules;
     private long rulesNanos;
+    private boolean hasWarned;
 
     PartitionedFailures(Engine engine, ConsumerPlan plan, GroupMember member) {
         this.engine = engine;
@@ -58,6 +59,11 @@ final class PartitionedFailures implements ReadFailurePolicy {
                 : new SendBack(() -> member.sendBack(message, Failures.NEVER, attempts, reason));
     }
 
+    @Override
+    public boolean isPaused() {
+        return rules().isPaused();
+    }
+
     private synchronized GroupRules rules() {
         if (rules == null || engine.nanoTime() - rulesNanos > RULES_LIFETIME.toNanos()) {
             rules = lookUp(rules == null ? GroupRules.DEFAULT : rules);
@@ -70,14 +76,19 @@ final class PartitionedFailures implements ReadFailurePolicy {
         try {
             GroupAdmin.Settings group = engine.serverAdmin().groups().settings(NameEscaping.escapeGroup(plan.group()));
             return new GroupRules(
-                    plan.ordering().inGroup(group.attributes()) != Ordering.NONE, group.retriesMax() + 1L);
+                    plan.ordering().inGroup(group.attributes()) != Ordering.NONE,
+                    group.retriesMax() + 1L,
+                    !group.consumeEnabled());
         } catch (AdminException | TernMQException e) {
-            LOG.warn(
-                    "Cannot read the settings of group '{}'; assuming that it allows {} attempts: {}",
-                    plan.group(),
-                    known.attempts(),
-                    e.toString());
-            return known;
+            if (!hasWarned) {
+                hasWarned = true;
+                LOG.warn(
+                        "Cannot read the settings of group '{}'; assuming that it is not paused, and allows {} attempts: {}",
+                        plan.group(),
+                        known.attempts(),
+                        e.toString());
+            }
+            return new GroupRules(known.keepsOrder(), known.attempts(), false);
         }
     }
 }

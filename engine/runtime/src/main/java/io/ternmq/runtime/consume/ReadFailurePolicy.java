@@ -23,4 +23,9 @@ interface ReadFailurePolicy {
      * @param isOrdered whether later messages wait for this one
      */
     Verdict failed(StoredMessage message, Throwable failure, boolean isOrdered);
+
+    /** Returns whether an operator has paused the group, so that the messages which the member keeps must wait. Blocks. */
+    default boolean isPaused() {
+        return false;
+    }
 }

@@ -35,6 +35,11 @@ final class ReadPiece {
                     && returned.isEmpty()
                     && !window.isStopping()
                     && (next == 0 || !Thread.currentThread().isInterrupted())) {
+                if (entries.get(next).hasWaited() && failures.isPaused()) {
+                    entries.subList(next, entries.size()).forEach(entry -> returned.add(Returned.afterBackoff(entry)));
+                    next = entries.size();
+                    break;
+                }
                 int from = next;
                 next = endOfCall(from, topic);
                 if (next == from) {

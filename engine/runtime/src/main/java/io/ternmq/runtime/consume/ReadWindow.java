@@ -38,11 +38,12 @@ final class ReadWindow {
     /** The delay after a failure that is not the handler's, such as that of a send-back. */
     private static final Duration BACKOFF = Duration.ofSeconds(1);
 
-    /** A message. Only the thread that has its piece changes it. */
+    /** A message. While it is in a piece, only that piece's thread uses it. */
     static final class Entry {
         private StoredMessage message;
         private final long offset;
         private final long bytes;
+        private boolean hasWaited;
 
         /** Null if no other message waits for this one. */
         private final @Nullable String key;
@@ -60,6 +61,11 @@ final class ReadWindow {
 
         boolean isOrdered() {
             return key != null;
+        }
+
+        /** Returns whether it has waited behind a failure, and so may have been read long ago. */
+        boolean hasWaited() {
+            return hasWaited;
         }
 
         void countAttempt() {
@@ -207,7 +213,11 @@ final class ReadWindow {
 
     private List<Entry> release(String key) {
         Deque<Entry> waiting = busyKeys.remove(key);
-        return waiting == null ? List.of() : List.copyOf(waiting);
+        if (waiting == null) {
+            return List.of();
+        }
+        waiting.forEach(entry -> entry.hasWaited = true);
+        return List.copyOf(waiting);
     }
 
     /** Finishes a message once the action has succeeded. Call it while the message's piece is running. */

@@ -397,6 +397,16 @@ public final class EscapingEngine implements Engine {
     }
 
     @Override
+    public boolean joinsTransactions() {
+        return engine.joinsTransactions();
+    }
+
+    @Override
+    public void checkJoined(OutgoingMessage message) {
+        engine.checkJoined(message);
+    }
+
+    @Override
     public long nanoTime() {
         return engine.nanoTime();
     }

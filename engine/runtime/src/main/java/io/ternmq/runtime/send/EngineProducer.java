@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The producer whose sends reach the engine at once, regardless of any transaction. Thread-safe. */
@@ -38,6 +39,7 @@ public final class EngineProducer implements Producer {
     private final MessagePreparer messagePreparer;
     private final @Nullable TransactionOutbox outbox;
     private final @Nullable OutboxBarrier barrier;
+    private final boolean canJoin;
     private final boolean hasChecker;
     private final SendInterceptorChain interceptors;
 
@@ -54,6 +56,7 @@ public final class EngineProducer implements Producer {
         this.messagePreparer = messagePreparer;
         this.outbox = outbox;
         this.barrier = outbox == null ? null : new OutboxBarrier(outbox, plan.timeout(), engine.callbacks());
+        this.canJoin = outbox != null || engine.joinsTransactions();
         this.hasChecker = hasChecker;
         this.interceptors = new SendInterceptorChain(plan.interceptors());
     }
@@ -61,7 +64,10 @@ public final class EngineProducer implements Producer {
     @Override
     public Producer following(TransactionSource source) {
         return new TransactionalProducer(
-                this, messagePreparer, new JoinedSends(engine, plan, interceptors, outbox), source);
+                this,
+                messagePreparer,
+                new JoinedSends(engine, sendGate.asyncSends(), plan, interceptors, outbox),
+                source);
     }
 
     /** See {@link io.ternmq.TernMQ#joining}. */
@@ -134,7 +140,13 @@ public final class EngineProducer implements Producer {
     }
 
     private <T> CompletableFuture<T> start(SendAttempts<T> attempts, OutgoingMessage out) {
-        return barrier == null ? attempts.start() : barrier.then(List.of(out), attempts::start);
+        return canJoin ? start(List.of(out), attempts::start) : attempts.start();
+    }
+
+    /** Starts an asynchronous send behind the transactions before it, and ahead of those after it. */
+    private <T> CompletableFuture<T> start(List<OutgoingMessage> messages, Supplier<CompletableFuture<T>> send) {
+        CompletableFuture<T> started = barrier == null ? send.get() : barrier.then(messages, send);
+        return canJoin ? sendGate.asyncSends().track(messages, started) : started;
     }
 
     @Override
@@ -250,8 +262,7 @@ public final class EngineProducer implements Producer {
         try {
             List<OutgoingMessage> out = outgoingList(checkedList(messages));
             var send = new ListSend(sendGate, plan, out);
-            return interceptors.observe(
-                    barrier == null ? send.start() : barrier.then(out, send::start), out, List::get);
+            return interceptors.observe(start(out, send::start), out, List::get);
         } catch (RuntimeException e) { // from an interceptor, a converter or an invalid batch
             return CompletableFuture.failedFuture(e);
         }
@@ -356,7 +367,13 @@ public final class EngineProducer implements Producer {
     public CompletableFuture<StoredMessage> requestAsync(Message message, Duration timeout) {
         try {
             OutgoingMessage out = messagePreparer.of(message, plan);
-            return interceptors.observe(start(requestAttempts(out, timeout), out), List.of(out), EngineProducer::none);
+            SendAttempts<StoredMessage> attempts = requestAttempts(out, timeout);
+            List<OutgoingMessage> messages = List.of(out);
+            // No later send waits for a request, which ends only with its response.
+            return interceptors.observe(
+                    barrier == null ? attempts.start() : barrier.then(messages, attempts::start),
+                    messages,
+                    EngineProducer::none);
         } catch (RuntimeException e) { // from an interceptor or a converter
             return CompletableFuture.failedFuture(e);
         }

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 record JoinedSends(
         Engine engine,
+        AsyncSends asyncSends,
         SendPlan plan,
         SendInterceptorChain interceptors,
         @Nullable TransactionOutbox outbox) {
@@ -37,14 +38,15 @@ record JoinedSends(
     }
 
     /**
-     * Stores messages in their order. After a failure, the caller must roll back the messages before it. A missing topic
-     * is created first, and remains even if the transaction rolls back.
+     * Stores messages in their order, or none if one is invalid. After any other failure, the caller must roll back. A
+     * missing topic is created first, and remains even if the transaction rolls back.
      */
     List<SendReceipt> send(List<OutgoingMessage> batch, Object resource) {
         return interceptors.await(() -> List.copyOf(store(batch, resource)), batch, List::get);
     }
 
     private List<SendReceipt> store(List<OutgoingMessage> batch, Object resource) {
+        asyncSends.await(batch, plan.timeout());
         OutgoingMessage first = batch.getFirst();
         if (outbox != null) {
             if (first.job() == null && !batch.stream().allMatch(each -> isRelayable(each.message()))) {
@@ -53,6 +55,9 @@ record JoinedSends(
                         + " by which the outbox places every key)");
             }
             return outbox.send(batch, resource);
+        }
+        if (batch.size() > 1) {
+            batch.forEach(engine::checkJoined);
         }
         List<Partition> partitions =
                 Awaiting.get(engine.writable(first.message().topic()), plan.timeout());
@@ -82,6 +87,7 @@ record JoinedSends(
 
     /** @param request see {@link OutgoingMessage#cancellation} */
     JobResult cancel(OutgoingMessage request, Object resource) {
+        asyncSends.await(List.of(request), plan.timeout()); // such a send may create the topic
         if (outbox == null && !Awaiting.get(engine.mayHaveJobs(request.message().topic()))) {
             return JobResult.NOT_PENDING;
         }

@@ -48,6 +48,7 @@ public final class SendGate {
     private final Set<PendingRetry> pendingRetries = ConcurrentHashMap.newKeySet();
     private final Map<KeySequence.Key, KeySequence> sequences = new ConcurrentHashMap<>();
     private final AbandonedCalls abandoned = new AbandonedCalls();
+    private final AsyncSends asyncSends = new AsyncSends();
     private final Object listOrder = new Object();
     private final AtomicInteger heldCount = new AtomicInteger();
     private final LongAdder started = new LongAdder();
@@ -78,6 +79,10 @@ public final class SendGate {
 
     AbandonedCalls abandoned() {
         return abandoned;
+    }
+
+    AsyncSends asyncSends() {
+        return asyncSends;
     }
 
     Wakeups wakeups() {

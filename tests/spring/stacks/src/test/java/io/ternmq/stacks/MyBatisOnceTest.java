@@ -13,6 +13,7 @@ import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import org.apache.ibatis.mapping.Environment;
@@ -30,6 +31,13 @@ class MyBatisOnceTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
+    /** Hides the origin of the connection from its callers. */
+    private record UnitOfWork(SqlSession session) {
+        Connection connection() {
+            return session.getConnection();
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"POSTGRESQL, false, SIMPLE", "MARIADB, true, BATCH"})
     void onlyASessionThatCommitsRecordsItsMessageAndSends(DatabaseKind kind, boolean hasOutbox, ExecutorType executor) {
@@ -46,7 +54,7 @@ class MyBatisOnceTest {
 
                 for (String attempt : List.of("failed", "shipped")) {
                     try (SqlSession session = sessions.openSession(executor)) {
-                        assertThatThrownBy(() -> mq.once(order, session.getConnection()))
+                        assertThatThrownBy(() -> mq.once(order, new UnitOfWork(session).connection()))
                                 .isInstanceOf(InvalidRequestException.class)
                                 .hasMessageContaining("the session itself");
                         assertThat(mq.once(order, session)).isTrue();

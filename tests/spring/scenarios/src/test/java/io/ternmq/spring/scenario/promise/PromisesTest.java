@@ -155,10 +155,49 @@ class PromisesTest {
             }
         }
 
-        List<String> stored = readUntil(application, topic, sent);
-        for (int i = 0; i < sent.size(); i += 2) {
-            assertThat(stored).containsSubsequence(sent.subList(i, i + 2));
+        assertPairsInOrder(readUntil(application, topic, sent), sent);
+    }
+
+    private static void assertPairsInOrder(List<String> stored, List<String> pairs) {
+        for (int i = 0; i < pairs.size(); i += 2) {
+            assertThat(stored).containsSubsequence(pairs.subList(i, i + 2));
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aTransactionFollowsTheSendsBeforeIt(Deployment deployment) {
+        Application application = running(deployment);
+        String topic = application.newTopic("following");
+        List<String> sent = new ArrayList<>();
+        for (Send row : new SenderRows(application).sends) {
+            if (row.kind() == Kind.KEYED) {
+                String key = "order-" + sent.size();
+                String placed = "placed by " + row.entrances();
+                String paid = "paid after " + row.entrances();
+                row.send().accept(Message.to(topic).orderingGroup(key).body(placed));
+                application.transaction(true, () -> application.template().sendOrdered(topic, key, paid));
+                sent.addAll(List.of(placed, paid));
+            }
+        }
+
+        assertPairsInOrder(readUntil(application, topic, sent), sent);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "SERVER_AFTER_COMMIT", mode = EnumSource.Mode.EXCLUDE)
+    void aListWithAnInvalidMessageLeavesNothingInATransactionThatGoesOn(Deployment deployment) {
+        Application application = running(deployment);
+        Message order = Message.to(application.newTopic("lists")).orderingGroup("42");
+
+        application.transaction(true, () -> {
+            assertThatThrownBy(() ->
+                            application.queue().send(List.of(order.body("half"), order.body(new byte[5 << 20]))))
+                    .isInstanceOf(InvalidRequestException.class);
+            application.queue().send(order.body("whole"));
+        });
+
+        assertThat(readUntil(application, order.topic(), List.of("whole"))).containsExactly("whole");
     }
 
     @ParameterizedTest
