@@ -92,6 +92,18 @@ public interface TopicAdmin {
     @Requires(Role.APPLICATION)
     TopicView delete(@Name String name);
 
+    /**
+     * Like {@link #delete}, but throws if the topic has more messages. None can arrive between the count and the
+     * deletion.
+     *
+     * @param messagesMax the stored and the delayed messages together
+     */
+    @Audited(
+            value = "topic delete",
+            parameters = {"subject", "messages max"},
+            result = "*")
+    TopicView deleteWithin(@Name String name, long messagesMax);
+
     /** Like {@link #delete}, but returns whether the topic existed. */
     @Audited("topic delete")
     @Requires(Role.APPLICATION)

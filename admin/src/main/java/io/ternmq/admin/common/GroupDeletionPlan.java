@@ -16,6 +16,7 @@ public record GroupDeletionPlan(String group, int members, long unconsumed, List
 
     public static GroupDeletionPlan of(AdminAreas admin, String group) {
         GroupView view = admin.groups().get(group);
+        Plans.requireComplete(admin);
         return of(view, view.topics());
     }
 
@@ -23,6 +24,7 @@ public record GroupDeletionPlan(String group, int members, long unconsumed, List
     public static GroupDeletionPlan ofTopic(AdminAreas admin, String group, String topic) {
         GroupView view = admin.groups().get(group);
         TopicRemoval.requireUnsubscribed(admin.groups(), group, topic);
+        Plans.requireComplete(admin);
         List<GroupView.TopicProgress> only = view.topics().stream()
                 .filter(each -> each.topic().equals(topic))
                 .toList();

@@ -30,6 +30,7 @@ public record PurgePlan(@Name String topic, long messages, List<Range> partition
     /** @param ends limits the plan to the messages before these offsets; null for no limit */
     public static PurgePlan of(AdminAreas admin, String topic, @Nullable List<NumberedOffset> ends) {
         List<PartitionView> all = Page.all(page -> admin.topics().partitions(topic, page));
+        Plans.requireComplete(admin);
         List<NumberedOffset> given = Objects.requireNonNullElse(ends, List.of());
         NumberedOffset.requireKnown(
                 given, all.stream().map(NumberedPartition::numberOf).collect(Collectors.toSet()));

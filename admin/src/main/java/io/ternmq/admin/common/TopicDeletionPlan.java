@@ -1,7 +1,6 @@
 package io.ternmq.admin.common;
 
 import io.ternmq.admin.AdminAreas;
-import io.ternmq.admin.AdminException;
 import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
@@ -18,7 +17,7 @@ public record TopicDeletionPlan(
 
     public static TopicDeletionPlan of(AdminAreas admin, String topic) {
         TopicView view = admin.topics().get(topic);
-        return new TopicDeletionPlan(
+        var plan = new TopicDeletionPlan(
                 view.name(),
                 view.messages(),
                 admin.timers().counts().getOrDefault(view.name(), 0L),
@@ -28,20 +27,8 @@ public record TopicDeletionPlan(
                         .map(ScheduleAdmin.Schedule::name)
                         .toList(),
                 admin.topics().groups(topic));
-    }
-
-    /**
-     * Deletes a topic, unless it has grown since its plan.
-     *
-     * @param messagesMax the stored and the delayed messages together
-     */
-    public static TopicView applyWithin(AdminAreas admin, String topic, long messagesMax) {
-        long count = of(admin, topic).allMessages();
-        if (count > messagesMax) {
-            throw AdminException.invalid("topic " + topic + " now has " + count + " messages (expected: at most "
-                    + messagesMax + ", as confirmed); stop its producers, and try again");
-        }
-        return admin.topics().delete(topic);
+        Plans.requireComplete(admin);
+        return plan;
     }
 
     public long allMessages() {

@@ -2,6 +2,7 @@ package io.ternmq.cli.topic;
 
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.admin.common.BoundedDeletion;
 import io.ternmq.admin.common.TopicDeletionPlan;
 import io.ternmq.cli.argument.NameArguments;
 import io.ternmq.cli.command.CommandContext;
@@ -65,7 +66,7 @@ final class TopicDeleteCommand extends QueueCommand {
                 bound = Math.min(plan.allMessages(), Objects.requireNonNullElse(bound, Long.MAX_VALUE));
             }
             TopicView deleted =
-                    bound == null ? admin.topics().delete(name) : TopicDeletionPlan.applyWithin(admin, name, bound);
+                    bound == null ? admin.topics().delete(name) : new BoundedDeletion(name, bound).apply(admin);
             return printResult(
                     Map.of("topic", deleted.name(), "deleted", true), "topic " + deleted.name() + " is deleted");
         });

@@ -179,6 +179,18 @@ class ServerAdminTest {
     }
 
     @OnEachEngine
+    void aBoundedDeletionCountsStoredAndDelayedMessages(Setup setup) {
+        open(setup, 2);
+        send("a", "b");
+        mq.send(Message.to(topic).delay(HOUR).body("later"));
+
+        assertRejected("illegal", "now has 3 messages", () -> admin.topics().deleteWithin(topic, 2));
+        send("c");
+        assertThat(admin.topics().deleteWithin(topic, 4).messages()).isEqualTo(3);
+        assertRejected("unknown-topic", topic, () -> admin.topics().deleteWithin(topic, 4));
+    }
+
+    @OnEachEngine
     void groupsShowSettingsMembersAndLag(Setup setup) {
         open(setup, 1);
         String idle = group + "-idle";

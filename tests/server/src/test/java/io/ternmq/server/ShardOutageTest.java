@@ -68,6 +68,8 @@ class ShardOutageTest {
                             .doesNotContain("broker-a-shard-1"));
             assertThat(send("POST", MESSAGES + "?broker=broker-a-shard-1", "x").body())
                     .contains("shard-silent", "broker-a-shard-1 has no leader");
+            assertThat(send("GET", ONCE + "/plans/delete", "").body()).contains("shard-silent");
+            assertThat(send("DELETE", ONCE + "?messages-max=0", "").body()).contains("nothing was changed");
 
             server.shard(0).startedNode().close();
             await("another shard at the port of the first one")

@@ -430,8 +430,8 @@ class TeamOperationsTest {
     private static List<AdminOperation> operations() {
         return AdminOperation.all().stream()
                 .filter(operation -> !operation.name().equals("accounts.endSession"))
-                .sorted(Comparator.comparing(
-                                (AdminOperation operation) -> operation.name().matches(".*\\.(delete|remove|purge.*)"))
+                .sorted(Comparator.comparing((AdminOperation operation) ->
+                                operation.name().matches(".*\\.(delete|deleteWithin|remove|purge.*)"))
                         .thenComparing(operation -> !operation.isRead())
                         .thenComparing(AdminOperation::name))
                 .toList();

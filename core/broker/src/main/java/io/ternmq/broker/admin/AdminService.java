@@ -91,7 +91,7 @@ public final class AdminService {
     }
 
     public Topics topics() {
-        return new Topics(shard, shared.backlog, members());
+        return new Topics(shard, shared.backlog, members(), shared.delayLevels);
     }
 
     public Groups groups() {

@@ -7,6 +7,7 @@ import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.Topic;
+import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.DeletedTopics;
 import io.ternmq.shard.delay.DelayLevels;
 import io.ternmq.shard.retention.WaitingTopics;
@@ -32,6 +33,32 @@ final class DelayLevelCounts {
 
     DelayLevelCounts(ShardAccess shard) {
         this.shard = shard;
+    }
+
+    /**
+     * The messages of one topic.
+     *
+     * @param ends by queue number, the offset up to which each level was counted
+     */
+    record Count(long messages, Map<Integer, Long> ends) {
+        /** Returns how many messages of any topic the count has not seen. Runs on the shard thread. */
+        long unseen(Decision decision) {
+            Topic waiting = decision.state().topics().get(Names.SCHEDULE_TOPIC);
+            long unseen = 0;
+            for (int level = 1; waiting != null && level <= DelayLevels.LEVEL_MAX; level++) {
+                int queueNo = waiting.queueNo(DelayLevels.queueId(level));
+                unseen += Math.max(0, decision.nextOffset(queueNo) - ends.getOrDefault(queueNo, 0L));
+            }
+            return unseen;
+        }
+    }
+
+    synchronized Count of(String topic) {
+        Map<String, Long> counts = new HashMap<>();
+        addTo(counts);
+        Map<Integer, Long> ends = new HashMap<>();
+        levels.forEach((queueNo, level) -> ends.put(queueNo, level.end));
+        return new Count(counts.getOrDefault(topic, 0L), ends);
     }
 
     synchronized void addTo(Map<String, Long> counts) {

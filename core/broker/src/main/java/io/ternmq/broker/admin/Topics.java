@@ -6,6 +6,7 @@ import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.StorageUse;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.admin.common.BoundedDeletion;
 import io.ternmq.broker.core.StoreTimes;
 import io.ternmq.broker.traffic.Meter;
 import io.ternmq.broker.traffic.Traffic;
@@ -23,9 +24,11 @@ import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicConfig;
+import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.command.TopicDeletion;
 import io.ternmq.shard.command.TopicTotals;
 import io.ternmq.shard.compaction.MessageSizes;
 import io.ternmq.shard.retention.Purge;
@@ -54,11 +57,16 @@ public final class Topics implements TopicAdmin {
     /** A quota must not overlook rare large messages, so each of its samples has this many offsets instead of one. */
     private static final int QUOTA_SAMPLE_OFFSETS = 512;
 
+    /** How often a bounded deletion counts again, because messages with a delay level have arrived since its count. */
+    private static final int COUNTS_MAX = 100;
+
     private final ShardAccess shard;
     private final Backlog backlog;
     private final Members members;
+    private final DelayLevelCounts delayLevels;
 
-    Topics(ShardAccess shard, Backlog backlog, Members members) {
+    Topics(ShardAccess shard, Backlog backlog, Members members, DelayLevelCounts delayLevels) {
+        this.delayLevels = delayLevels;
         this.members = members;
         this.shard = shard;
         this.backlog = backlog;
@@ -372,15 +380,48 @@ public final class Topics implements TopicAdmin {
             return tombstones.delete(Deletion.Kind.TOPIC, name);
         }
         return shard.deleteInTopic(
-                name,
-                outcome -> StateCommand.write(outcome, decision -> {
-                    StateCommands.requireDeletable(name);
-                    boolean existed = StateCommands.deleteTopic(decision, name);
-                    if (existed) {
-                        TopicSchedules.delete(decision, name);
-                    }
-                    return existed;
-                }));
+                name, outcome -> StateCommand.write(outcome, decision -> decideDelete(decision, name)));
+    }
+
+    private static boolean decideDelete(Decision decision, String name) {
+        StateCommands.requireDeletable(name);
+        boolean existed = StateCommands.deleteTopic(decision, name);
+        if (existed) {
+            TopicSchedules.delete(decision, name);
+        }
+        return existed;
+    }
+
+    @Override
+    public TopicView deleteWithin(String name, long messagesMax) {
+        if (Names.isShardedTopic(name) && !shard.broker().peerShards().isEmpty()) {
+            throw AdminErrors.illegal(
+                    "broker: " + shard.brokerName() + " (expected: none, since the topic is deleted in all shards)");
+        }
+        TopicView before = get(name);
+        var deletion = new BoundedDeletion(name, messagesMax);
+        for (int i = 0; i < COUNTS_MAX; i++) {
+            DelayLevelCounts.Count delayed = delayLevels.of(name);
+            if (shard.<Boolean>deleteInTopic(
+                    name,
+                    outcome -> StateCommand.write(outcome, decision -> decideDelete(decision, deletion, delayed)))) {
+                return before;
+            }
+        }
+        throw RejectedException.busy();
+    }
+
+    /** Returns false if the delayed messages that were not counted could exceed the bound. */
+    private static boolean decideDelete(Decision decision, BoundedDeletion deletion, DelayLevelCounts.Count delayed) {
+        Topic topic = decision.state().topics().get(deletion.topic());
+        if (topic == null) {
+            throw AdminErrors.unknownTopic(deletion.topic());
+        }
+        long count = TopicDeletion.messageCount(decision, topic) + delayed.messages();
+        if (count > deletion.messagesMax()) {
+            throw AdminErrors.illegal(deletion.excess(count));
+        }
+        return count + delayed.unseen(decision) <= deletion.messagesMax() && decideDelete(decision, topic.name());
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.ternmq.protocol.send.JobOutcome;
 import io.ternmq.protocol.send.OtherBroker;
 import io.ternmq.protocol.send.ProduceCallback;
 import io.ternmq.protocol.send.StoredMessages;
+import io.ternmq.shard.catalog.Permission;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.AppendCommand;
 import io.ternmq.shard.command.AppendRule;
@@ -212,11 +213,23 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
             markUnknown("a later attempt has stored this message, and it was cancelled");
             return false;
         }
+        if (wasClosed(decision)) {
+            reject(ErrorCode.NOT_PERMITTED, "the topic '" + request.topic().name() + "' is not writable");
+            return false;
+        }
         decision.forbidMessagesIfBlocked(request.topic().name());
         if (noSpace != null) {
             decision.forbidMessages(noSpace);
         }
         return request.route == null || request.route.admits(this, decision);
+    }
+
+    /** A bounded deletion counts a topic once it is read-only, so no send that was checked earlier may follow. */
+    private boolean wasClosed(Decision decision) {
+        Topic current = decision.state().topics().get(request.topic().name());
+        return current != null
+                && !Permission.isWritable(current.config().permission())
+                && Permission.isWritable(request.topic().config().permission());
     }
 
     @Override

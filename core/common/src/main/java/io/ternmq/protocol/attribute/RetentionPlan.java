@@ -5,6 +5,7 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.admin.common.Plans;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -49,6 +50,9 @@ public record RetentionPlan(
         boolean losesOwnTime = isDefault && old.timeMs() != TopicRetention.DEFAULT;
         long consumed = retention.untilConsumed() || losesOwnTime ? consumed(admin, view, isDefault) : 0;
         long estimated = Math.max(consumed, beyondSize(admin, view, retention.bytes()));
+        if (!after.equals(limits(view.attributes()))) {
+            Plans.requireComplete(admin);
+        }
         return new RetentionPlan(
                 topic,
                 limits(view.attributes()),

@@ -5,6 +5,7 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.admin.common.Plans;
 import java.util.List;
 
 /**
@@ -31,6 +32,7 @@ public record ServerRetentionPlan(long messages, long deleted) {
                 .mapToLong(topic -> AdminException.ifFound(() -> admin.topics().countOlder(topic.name(), timeMs))
                         .orElse(0L))
                 .sum();
+        Plans.requireComplete(admin);
         return new ServerRetentionPlan(messages, Math.max(byTime, bySize));
     }
 }

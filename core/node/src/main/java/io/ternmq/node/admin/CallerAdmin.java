@@ -129,11 +129,15 @@ final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
         return new ForwardingAdmin() {
             @Override
             protected @Nullable Object invoke(AdminCall call) {
+                boolean deletesEverywhere = shard.number() == 0
+                        && router.count() > 1
+                        && DELETIONS.contains(call.operation().name());
+                if (deletesEverywhere) {
+                    calls.requireReachable(router.shards());
+                }
                 Object result = CallerAdmin.this.invoke(
                         call, calls.of(shard), ownerCalls.of(shard), router.count() == 1 ? null : broker);
-                if (shard.number() == 0
-                        && router.count() > 1
-                        && DELETIONS.contains(call.operation().name())) {
+                if (deletesEverywhere) {
                     push.deletions(); // a caller that addresses shards deletes in each of them itself
                 }
                 return result;

@@ -10,18 +10,23 @@ import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AuditAdmin;
+import io.ternmq.admin.DeadLetterAdmin;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupAdmin.Backoff;
 import io.ternmq.admin.MessageAdmin;
 import io.ternmq.admin.MessageQuery;
 import io.ternmq.admin.MessageView;
+import io.ternmq.admin.NumberedOffset;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.Role;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TimerAdmin;
 import io.ternmq.admin.TopicAdmin;
+import io.ternmq.admin.common.BoundedDeletion;
+import io.ternmq.admin.common.GroupDeletionPlan;
+import io.ternmq.admin.common.PurgePlan;
 import io.ternmq.broker.admin.MetadataReplicator;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CreationRules;
@@ -41,6 +46,8 @@ import io.ternmq.protocol.access.AccessMode;
 import io.ternmq.protocol.access.PasswordHashing;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.SecretKeys;
+import io.ternmq.protocol.attribute.RetentionPlan;
+import io.ternmq.protocol.attribute.ServerRetentionPlan;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.shard.Shard;
@@ -59,6 +66,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Phaser;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -401,11 +409,112 @@ class NodeAdminTest {
                 .asString()
                 .startsWith("broker-1: ");
         assertRejected(() -> owner.messages().get("orders", "unknown"), AdminException.SHARD_UNREACHABLE);
-        assertRejected(() -> owner.topics().delete("orders"), AdminException.PARTLY_DONE);
-        assertRejected(() -> owner.topics().create("orders", TWO_PARTITIONS), "busy");
+    }
+
+    @Test
+    void nothingIsPlannedOrDestroyedWhileAShardIsUnreachable() throws IOException {
+        start(3, true);
+        fill(1);
+        var latest = new OffsetAdmin.Target("orders", null, OffsetAdmin.Edge.LATEST, null, null);
+        owner().groups().put("billing", GroupAdmin.Change.NONE);
+        owner().offsets()
+                .reset("billing", new OffsetAdmin.Target("orders", null, OffsetAdmin.Edge.EARLIEST, null, null));
+        owner().groups().put("ahead", GroupAdmin.Change.NONE);
+        owner().offsets().reset("ahead", latest);
+        List<NumberedOffset> ends = PurgePlan.of(owner(), "orders").ends();
+        node.router().shard(1).follow(null);
+
+        List<Consumer<ServerAdmin>> plans = List.of(
+                all -> PurgePlan.of(all, "orders"),
+                all -> RetentionPlan.of(all, "orders", Map.of("retention.time", "1h")),
+                all -> ServerRetentionPlan.of(all, 1, 0),
+                all -> GroupDeletionPlan.of(all, "billing"),
+                all -> GroupDeletionPlan.ofTopic(all, "billing", "orders"),
+                all -> all.offsets().preview("billing", latest),
+                all -> all.deadLetters().spans("billing"));
+        plans.forEach(plan -> assertRejected(() -> plan.accept(owner()), AdminException.SHARD_UNREACHABLE));
+        List<Consumer<ServerAdmin>> changes = List.of(
+                all -> all.topics().deleteWithin("orders", 2),
+                all -> all.topics().delete("orders"),
+                all -> all.shard("broker-0").topics().remove("orders"),
+                all -> all.topics().purge("orders"),
+                all -> all.topics().purgeWithin("orders", ends),
+                all -> all.groups().delete("billing"),
+                all -> all.shard("broker-0").groups().remove("billing", true),
+                all -> all.groups().removeTopic("billing", "orders"),
+                all -> all.offsets().reset("billing", latest),
+                all -> all.offsets().copy("billing", "ahead", null),
+                all -> all.deadLetters().startRetry("billing", new DeadLetterAdmin.Redrive(null, 100, null)),
+                all -> all.deadLetters().purge("billing"));
+        for (Consumer<ServerAdmin> change : changes) {
+            assertThatThrownBy(() -> change.accept(owner()))
+                    .hasMessageContainingAll("broker-1", "nothing was changed")
+                    .extracting("kind", "code")
+                    .containsExactly(AdminException.Kind.BUSY, AdminException.SHARD_UNREACHABLE);
+        }
 
         node.router().shard(1).follow(led.get(1));
-        assertThat(owner().topics().create("orders", TWO_PARTITIONS).messages()).isZero();
+        assertThat(owner().topics().get("orders"))
+                .extracting("messages", "writable")
+                .containsExactly(3L, true);
+        assertThat(owner().groups().get("billing").lagMessages()).isEqualTo(3);
+    }
+
+    @Test
+    void aMessageThatArrivesDuringABoundedDeletionIsCountedOrRejected() throws IOException {
+        start(3, false);
+        fill(1);
+        var counts = new AtomicInteger();
+        Runnable sendAfterEachCount = () -> {
+            if (counts.incrementAndGet() == 1) {
+                resendSeed("orders", 1, new byte[1], Map.of());
+            } else {
+                assertThatThrownBy(() -> resendSeed("orders", 1, new byte[1], Map.of()))
+                        .hasMessageContaining("not writable");
+            }
+        };
+
+        assertThatThrownBy(() -> new BoundedDeletion("orders", 3)
+                        .closeAndApply(owner().topics(), owner().timers(), sendAfterEachCount))
+                .hasMessageContaining("now has 4 messages");
+
+        assertThat(owner().topics().get("orders"))
+                .extracting("messages", "writable")
+                .containsExactly(4L, true);
+        assertRejected(() -> owner().shard("broker-0").topics().deleteWithin("orders", 3), "illegal");
+        assertRejected(() -> owner().topics().deleteWithin("orders", 3), "illegal");
+        assertRejected(() -> application().topics().deleteWithin("orders", 4), "not-permitted");
+        assertThat(owner().topics().deleteWithin("orders", 4).messages()).isEqualTo(4);
+        assertRejected(() -> owner().topics().get("orders"), "unknown-topic");
+    }
+
+    @Test
+    void theBoundCountsMessagesWithADelayLevel() throws IOException {
+        start(1, false);
+        fill(0);
+        resendSeed("orders", 2, new byte[1], Map.of(PropertyNames.DELAY_LEVEL, "18"));
+
+        assertRejected(() -> owner().topics().deleteWithin("orders", 1), "illegal");
+        assertThat(owner().topics().deleteWithin("orders", 2).messages()).isZero();
+    }
+
+    @Test
+    void theBoundOfADeadLetterTopicCoversAllShards() throws IOException {
+        start(2, false);
+        fill(0);
+        for (String broker : owner().shards()) {
+            AdminAreas shard = owner().shard(broker);
+            shard.topics().put("%DLQ%billing", TWO_PARTITIONS);
+            String seed = shard.messages()
+                    .byKey(AuditAdmin.TOPIC, "seed", 1, 0)
+                    .get(0)
+                    .id();
+            shard.messages().resend(AuditAdmin.TOPIC, seed, new MessageAdmin.Edit("%DLQ%billing", null, null));
+        }
+
+        assertRejected(() -> owner().topics().deleteWithin("%DLQ%billing", 1), "illegal");
+        assertThat(owner().topics().deleteWithin("%DLQ%billing", 2).messages()).isEqualTo(2);
+        assertRejected(() -> owner().topics().get("%DLQ%billing"), "unknown-topic");
     }
 
     @ParameterizedTest

@@ -53,6 +53,16 @@ public final class TopicDeletion {
         return position;
     }
 
+    /** Counts a topic's stored messages and its timers, including those that are not committed yet. */
+    public static long messageCount(Decision decision, Topic topic) {
+        long count = decision.state().timers().pendingCount(topic.name());
+        for (int queueId = 0; queueId < topic.queueCount(); queueId++) {
+            long end = decision.nextOffset(topic.queueNo(queueId));
+            count += Math.max(0, end - UnconsumedMessages.first(decision, topic, queueId));
+        }
+        return count;
+    }
+
     private static long append(Decision decision, TopicDeleted deleted) {
         ShardState state = decision.state();
         boolean mayHaveWaiting = state.timers().pendingCount(deleted.topic()) > 0

@@ -54,7 +54,7 @@ public final class UnconsumedMessages {
         return end - Math.max(first(decision, topic, queueId), committed);
     }
 
-    private static long first(Decision decision, Topic topic, int queueId) {
+    static long first(Decision decision, Topic topic, int queueId) {
         return Math.max(
                 decision.minOffset(topic.queueNo(queueId)),
                 decision.state().firstOffsets().get(topic.name(), queueId));

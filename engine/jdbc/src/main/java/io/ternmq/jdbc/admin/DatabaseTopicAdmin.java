@@ -8,6 +8,7 @@ import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.admin.common.BoundedDeletion;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
 import io.ternmq.jdbc.consume.LiveMember;
 import io.ternmq.jdbc.schema.SendRoutine;
@@ -244,14 +245,32 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
     }
 
     @Override
+    public TopicView deleteWithin(String name, long messagesMax) {
+        requireDeletable(name);
+        TopicView before = get(name);
+        context.await(context.parts().topics().deleteWithin(new BoundedDeletion(name, messagesMax)));
+        deleteSchedules(name); // only now, because a rejected deletion must keep them
+        return before;
+    }
+
+    @Override
     public boolean remove(String name) {
-        if (name.equals(AuditAdmin.TOPIC)) {
-            throw AdminException.invalid("topic: " + name + " (expected: one that is not the audit log)");
-        }
+        requireDeletable(name);
         if (context.catalog().find(name).isEmpty()) {
             return false;
         }
         // The schedules go first, because their next message would create the topic.
+        deleteSchedules(name);
+        return context.await(context.parts().topics().delete(name));
+    }
+
+    private static void requireDeletable(String name) {
+        if (name.equals(AuditAdmin.TOPIC)) {
+            throw AdminException.invalid("topic: " + name + " (expected: one that is not the audit log)");
+        }
+    }
+
+    private void deleteSchedules(String name) {
         ScheduleAdmin schedules = context.parts().schedules();
         schedules.list().stream()
                 .map(ScheduleAdmin.Status::schedule)
@@ -259,7 +278,6 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
                 .forEach(schedule -> {
                     boolean _ = AdminException.runIfFound(() -> schedules.delete(schedule.name()));
                 });
-        return context.await(context.parts().topics().delete(name));
     }
 
     @Override

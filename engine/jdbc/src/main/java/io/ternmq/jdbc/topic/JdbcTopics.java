@@ -2,10 +2,12 @@ package io.ternmq.jdbc.topic;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
+import io.ternmq.admin.common.BoundedDeletion;
 import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.engine.StaleRouteException;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.sql.SqlTransaction;
 import io.ternmq.jdbc.sql.Statements.RowReader;
 import io.ternmq.jdbc.sql.TopicSize;
 import io.ternmq.protocol.message.PropertyNames;
@@ -328,6 +330,15 @@ public final class JdbcTopics {
      * @return false if it did not exist
      */
     public CompletableFuture<Boolean> delete(String name) {
+        return delete(name, null);
+    }
+
+    /** Like {@link #delete(String)}, but fails if the topic has more stored and waiting messages than the bound. */
+    public CompletableFuture<Boolean> deleteWithin(BoundedDeletion bound) {
+        return delete(bound.topic(), bound);
+    }
+
+    private CompletableFuture<Boolean> delete(String name, @Nullable BoundedDeletion bound) {
         return session.submit("deleting topic '" + name + "'", connection -> {
             JdbcTopic topic = load(connection, name);
             if (topic == null) {
@@ -336,8 +347,9 @@ public final class JdbcTopics {
             var discards = new DiscardRows(dialect);
             long owedCount = discards.owedBy(connection, topic);
             long waitingCount = 0;
-            new DeletedPartitions(dialect).add(connection, topic);
-            boolean deleted = dialect.update(connection, "DELETE FROM tern_topic WHERE id = ?", topic.id()) == 1;
+            boolean deleted = bound == null
+                    ? deleteRow(connection, topic)
+                    : SqlTransaction.run(connection, open -> deleteRowsWithin(open, topic, bound));
             for (JdbcPartition part : topic.parts()) {
                 dialect.update(connection, "DELETE FROM tern_part WHERE id = ?", part.id());
                 waitingCount +=
@@ -353,6 +365,33 @@ public final class JdbcTopics {
             discards.add(connection, reason, waitingCount + (deleted ? owedCount : 0));
             return deleted;
         });
+    }
+
+    private boolean deleteRow(Connection connection, JdbcTopic topic) throws SQLException {
+        new DeletedPartitions(dialect).add(connection, topic);
+        return dialect.update(connection, "DELETE FROM tern_topic WHERE id = ?", topic.id()) == 1;
+    }
+
+    /** Every append locks its partition's row, so none can come between the count and the end of this transaction. */
+    private boolean deleteRowsWithin(Connection connection, JdbcTopic topic, BoundedDeletion bound)
+            throws SQLException {
+        dialect.excludeOrderedWrites(connection, topic.id());
+        String parts = "SELECT " + JdbcPartition.COLUMNS
+                + " FROM tern_topic t JOIN tern_part p ON p.topic = t.id WHERE t.id = ?";
+        String waiting = "SELECT count(*) FROM tern_waiting w JOIN tern_part p ON p.id = w.part"
+                + " WHERE p.topic = ? AND w.half IS NULL";
+        long count = dialect.number(connection, waiting, topic.id()).orElseThrow();
+        for (JdbcPartition part : dialect.query(connection, parts, JdbcPartition::read, topic.id())) {
+            count += part.end(connection, dialect) - part.begin();
+        }
+        if (count > bound.messagesMax()) {
+            throw new InvalidRequestException(bound.excess(count));
+        }
+        boolean deleted = deleteRow(connection, topic);
+        for (JdbcPartition part : topic.parts()) {
+            dialect.update(connection, "DELETE FROM tern_part WHERE id = ?", part.id());
+        }
+        return deleted;
     }
 
     /**

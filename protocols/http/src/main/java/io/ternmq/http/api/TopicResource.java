@@ -6,8 +6,8 @@ import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.admin.common.BoundedDeletion;
 import io.ternmq.admin.common.PurgePlan;
-import io.ternmq.admin.common.TopicDeletionPlan;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
@@ -135,7 +135,7 @@ public final class TopicResource {
         Long messagesMax = call.get(MESSAGES_MAX);
         call.respond(admin -> messagesMax == null
                 ? admin.topics().delete(call.path("topic"))
-                : TopicDeletionPlan.applyWithin(admin, call.path("topic"), messagesMax));
+                : new BoundedDeletion(call.path("topic"), messagesMax).apply(admin));
     }
 
     private static void purge(HttpCall call) {

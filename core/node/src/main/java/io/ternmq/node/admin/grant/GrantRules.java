@@ -19,7 +19,8 @@ public final class GrantRules {
                     MessageGrants.RULES,
                     MonitorGrants.RULES,
                     PendingMessageGrants.RULES,
-                    ScheduleGrants.RULES)
+                    ScheduleGrants.RULES,
+                    TopicGrants.RULES)
             .flatMap(rules -> rules.entrySet().stream())
             .collect(Collectors.toUnmodifiableMap(
                     rule -> AdminOperation.named(rule.getKey()).name(), Map.Entry::getValue));

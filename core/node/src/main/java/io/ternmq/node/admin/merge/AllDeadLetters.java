@@ -182,6 +182,7 @@ record AllDeadLetters(ShardCalls calls, LongSupplier clockMs) implements DeadLet
             ids.computeIfAbsent(shardOf(group, id), shard -> new ArrayList<>()).add(id);
         }
         List<ShardHandle> targets = ids.isEmpty() ? calls.shards() : List.copyOf(ids.keySet());
+        calls.requireReachable(targets);
         return calls
                 .successful(calls.each(
                         targets,

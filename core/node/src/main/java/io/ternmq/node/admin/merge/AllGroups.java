@@ -93,6 +93,7 @@ final class AllGroups implements GroupAdmin {
 
     @Override
     public long removeTopic(String name, String topic) {
+        calls.requireReachable(calls.shards());
         TopicRemoval.requireUnsubscribed(
                 this, name, topic); // before any shard changes, since only one may know a member
         return calls.broadcast(admin -> admin.groups().removeTopic(name, topic), Long::sum);

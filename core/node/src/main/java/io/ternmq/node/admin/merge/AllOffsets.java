@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
 record AllOffsets(ShardCalls calls) implements OffsetAdmin {
     @Override
     public Reset preview(String group, Target target) {
-        Reset preview = reset(target, admin -> admin.offsets().preview(group, target));
+        requireAllPartitions(target);
+        Reset preview = calls.complete(admin -> admin.offsets().preview(group, target)).stream()
+                .map(ShardCalls.Part::value)
+                .reduce(Reset::merge)
+                .orElseThrow();
         NumberedOffset.requireKnown(
                 Objects.requireNonNullElse(target.offsets(), List.of()),
                 NumberedOffset.byPartition(preview.offsets()).keySet());
@@ -122,9 +126,13 @@ record AllOffsets(ShardCalls calls) implements OffsetAdmin {
     }
 
     private Reset reset(Target target, Function<AdminAreas, Reset> reset) {
+        requireAllPartitions(target);
+        return calls.broadcast(reset, Reset::merge);
+    }
+
+    private void requireAllPartitions(Target target) {
         if (target.partition() != null) {
             throw calls.shardRequired();
         }
-        return calls.broadcast(reset, Reset::merge);
     }
 }

@@ -8,6 +8,9 @@ import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.admin.common.BoundedDeletion;
+import io.ternmq.admin.common.Plans;
+import io.ternmq.node.ShardHandle;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.naming.Names;
 import java.util.ArrayList;
@@ -17,6 +20,7 @@ import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 
 /** The topics of all shards. */
 final class AllTopics implements TopicAdmin {
@@ -160,6 +164,35 @@ final class AllTopics implements TopicAdmin {
         TopicView before = get(name);
         var _ = remove(name);
         return before;
+    }
+
+    @Override
+    public TopicView deleteWithin(String name, long messagesMax) {
+        calls.requireReachable(calls.shards());
+        var deletion = new BoundedDeletion(name, messagesMax);
+        return Names.isShardedTopic(name)
+                ? deletion.closeAndApply(this, new AllTimers(calls), () -> Plans.requireNoneMissing(calls.missing()))
+                : deleteInEachShard(deletion);
+    }
+
+    /** Each shard has a retry or dead-letter topic of its own, and checks its share of the bound when it deletes it. */
+    private TopicView deleteInEachShard(BoundedDeletion deletion) {
+        String name = deletion.topic();
+        List<ShardCalls.Part<TopicView>> parts =
+                calls.complete(admin -> admin.topics().get(name));
+        List<ShardHandle> owners = parts.stream().map(ShardCalls.Part::shard).toList();
+        long[] counts = new long[calls.shards().size()];
+        for (ShardHandle shard : owners) {
+            counts[shard.number()] =
+                    deletion.count(calls.of(shard).topics(), calls.of(shard).timers());
+        }
+        long total = LongStream.of(counts).sum();
+        deletion.require(total);
+        long spare = (deletion.messagesMax() - total) / owners.size();
+        return calls.broadcast(
+                        owners, (shard, admin) -> admin.topics().deleteWithin(name, counts[shard.number()] + spare))
+                .reduce(TopicView::merge)
+                .orElse(parts.getFirst().value());
     }
 
     @Override

@@ -50,12 +50,15 @@ record Replicated<V>(ShardCalls calls, Function<V, String> name, BinaryOperator<
     }
 
     /**
-     * Deletes a topic or group in the metadata shard, and waits until every shard has applied that deletion.
+     * Deletes a topic or group in the metadata shard, and waits until every shard has applied that deletion. Stores
+     * nothing while a shard is unreachable, because nobody can know what that shard would lose.
      *
      * @return whether any shard had the topic or group
      */
-    boolean remove(Function<AdminAreas, Boolean> remove, Function<AdminAreas, ?> settings) {
-        boolean isKnown = calls.each(settings).stream().anyMatch(ShardCalls.Part::isSuccess);
+    <S> boolean remove(Function<AdminAreas, Boolean> remove, Function<AdminAreas, S> settings) {
+        List<ShardCalls.Part<S>> parts = calls.each(settings);
+        ShardCalls.requireResponses(parts);
+        boolean isKnown = parts.stream().anyMatch(ShardCalls.Part::isSuccess);
         boolean existed = remove.apply(calls.metadata());
         DeferredChanges deferred = calls.deferred();
         if (deferred == null) {

@@ -3,6 +3,7 @@ package io.ternmq.node.admin.merge;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.AuditAdmin;
 import io.ternmq.admin.ForwardingAdmin;
 import io.ternmq.node.ShardHandle;
 import java.util.ArrayList;
@@ -170,6 +171,37 @@ public final class ShardCalls {
         return all(operation).flatMap(List::stream);
     }
 
+    /** Like {@link #all}, for the counts of a plan, which must not leave out an unreachable shard. */
+    <T> List<Part<T>> complete(Function<AdminAreas, T> operation) {
+        List<Part<T>> parts = each(operation);
+        for (Part<T> part : parts) {
+            if (part.isUnreachable()) {
+                throw part.failure();
+            }
+        }
+        return successful(parts);
+    }
+
+    /** Rejects a change that concerns these shards before any of them stores it, unless all of them respond. */
+    public void requireReachable(List<ShardHandle> targets) {
+        if (targets.size() > 1) {
+            // Any cheap read will do, because a rejection is a response too.
+            requireResponses(each(targets, (shard, admin) -> admin.topics().settings(AuditAdmin.TOPIC)));
+        }
+    }
+
+    /** The rejection has the kind {@code BUSY}, because {@code UNAVAILABLE} would leave the outcome open. */
+    static void requireResponses(List<? extends Part<?>> parts) {
+        for (Part<?> part : parts) {
+            if (part.isUnreachable()) {
+                throw new AdminException(
+                        AdminException.Kind.BUSY,
+                        AdminException.SHARD_UNREACHABLE,
+                        part.failure().detail() + "; nothing was changed, since the request needs every shard");
+            }
+        }
+    }
+
     /** Changes what each shard has of its own, such as messages or offsets, and merges the results. */
     <T> T broadcast(Function<AdminAreas, T> change, BinaryOperator<T> merge) {
         return applyEverywhere(change).stream().map(Part::value).reduce(merge).orElseThrow();
@@ -177,6 +209,7 @@ public final class ShardCalls {
 
     /** Like {@link #broadcast(Function, BinaryOperator)}, for some shards that each get arguments of their own. */
     <T> Stream<T> broadcast(List<ShardHandle> targets, BiFunction<ShardHandle, AdminAreas, T> change) {
+        requireReachable(targets);
         List<Part<T>> parts = each(targets, change);
         requireApplied(parts);
         return parts.stream().filter(Part::isSuccess).map(Part::value);
@@ -190,6 +223,7 @@ public final class ShardCalls {
     }
 
     private <T> List<Part<T>> applyEverywhere(Function<AdminAreas, T> change) {
+        requireReachable(shards);
         List<Part<T>> parts = each(change);
         requireApplied(parts);
         return successful(parts);
