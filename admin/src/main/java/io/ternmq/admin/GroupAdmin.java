@@ -15,6 +15,10 @@ public interface GroupAdmin {
     @Requires(Role.APPLICATION)
     GroupView get(@Name(Name.Of.GROUP) String name);
 
+    /** Returns what the group is owed, sorted by topic. Leaves out the topics in which it is owed nothing. */
+    @Requires(Role.APPLICATION)
+    List<Owed> owed(@Name(Name.Of.GROUP) String name);
+
     /** Returns the group's open canary lanes, sorted by topic and name. */
     @Requires(Role.APPLICATION)
     List<LaneView> lanes(@Name(Name.Of.GROUP) String name);

@@ -1,10 +1,12 @@
 package io.ternmq.admin.common;
 
 import io.ternmq.admin.MetricsSnapshot;
+import io.ternmq.admin.Owed;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /** The metrics that every engine reports, with RocketMQ's names and labels. */
@@ -16,70 +18,49 @@ public final class QueueSeries {
 
     private QueueSeries() {}
 
-    /**
-     * @param ready messages that wait for delivery
-     * @param inFlight messages that were delivered but not acknowledged
-     * @param waitingMs the age of the oldest ready or in-flight message
-     */
-    public record Pair(
-            String group, String topic, boolean isRetry, boolean isSystem, long ready, long inFlight, long waitingMs) {
-        long messages() {
-            return ready + inFlight;
-        }
-
-        public String labels() {
-            return MetricsSnapshot.labels(
-                    "consumer_group",
-                    group,
-                    "topic",
-                    topic,
-                    "is_retry",
-                    Boolean.toString(isRetry),
-                    "is_system",
-                    Boolean.toString(isSystem));
-        }
+    /** @param isSystem tells the engine's own topics */
+    public static String labels(Owed owed, Predicate<String> isSystem) {
+        return MetricsSnapshot.labels(
+                "consumer_group",
+                owed.group(),
+                "topic",
+                owed.topic(),
+                "is_retry",
+                Boolean.toString(owed.inRetryTopic()),
+                "is_system",
+                Boolean.toString(isSystem.test(owed.topic())));
     }
 
-    public static void lags(MetricFamilies metrics, List<Pair> lags) {
-        List<Pair> shown = lags;
+    public static void lags(MetricFamilies metrics, List<Owed> lags, Predicate<String> isSystem) {
+        List<Owed> shown = lags;
         if (lags.size() > PAIRS_MAX) {
-            List<Pair> sorted = lags.stream()
-                    .sorted(Comparator.comparingLong(Pair::messages).reversed())
+            List<Owed> sorted = lags.stream()
+                    .sorted(Comparator.comparingLong(Owed::lag).reversed())
                     .toList();
             shown = new ArrayList<>(sorted.subList(0, PAIRS_MAX));
-            shown.add(sum(sorted.subList(PAIRS_MAX, sorted.size())));
+            shown.add(sorted.stream().skip(PAIRS_MAX).reduce(Owed.nothing(REST, REST), Owed::merge));
         }
-        List<String> labels = shown.stream().map(Pair::labels).toList(); // formatted once, used by five metrics
+        List<String> labels =
+                shown.stream().map(owed -> labels(owed, isSystem)).toList(); // formatted once, used by five metrics
         metrics.gauge("rocketmq_consumer_lag_messages", "Messages that a group has not acknowledged");
-        each(metrics, shown, labels, Pair::messages);
+        each(metrics, shown, labels, Owed::lag);
         metrics.gauge("rocketmq_consumer_ready_messages", "Messages waiting for delivery to a group");
-        each(metrics, shown, labels, Pair::ready);
+        each(metrics, shown, labels, Owed::unread);
         metrics.gauge("rocketmq_consumer_inflight_messages", "Messages delivered to a group but not acknowledged");
-        each(metrics, shown, labels, Pair::inFlight);
+        each(metrics, shown, labels, Owed::leased);
         metrics.gauge("rocketmq_consumer_lag_latency_milliseconds", "Age of a group's oldest unacknowledged message");
-        each(metrics, shown, labels, Pair::waitingMs);
+        each(metrics, shown, labels, Owed::ageMs);
         metrics.gauge("rocketmq_consumer_queueing_latency_milliseconds", "Age of a group's oldest undelivered message");
-        each(metrics, shown, labels, lag -> lag.ready() == 0 ? 0 : lag.waitingMs());
+        each(metrics, shown, labels, lag -> lag.unread() == 0 ? 0 : lag.ageMs());
         metrics.gauge("ternmq_consumer_lag_summed_up", "Group and topic pairs whose lag is summed under " + REST);
         metrics.value(Math.max(0, lags.size() - PAIRS_MAX));
     }
 
     private static void each(
-            MetricFamilies metrics, List<Pair> lags, List<String> labels, ToLongFunction<Pair> metric) {
+            MetricFamilies metrics, List<Owed> lags, List<String> labels, ToLongFunction<Owed> metric) {
         for (int i = 0; i < labels.size(); i++) {
             metrics.value(metric.applyAsLong(lags.get(i)), labels.get(i));
         }
-    }
-
-    private static Pair sum(List<Pair> rest) {
-        return new Pair(
-                REST,
-                REST,
-                false,
-                false,
-                rest.stream().mapToLong(Pair::ready).sum(),
-                rest.stream().mapToLong(Pair::inFlight).sum(),
-                rest.stream().mapToLong(Pair::waitingMs).max().orElse(0));
     }
 
     /**

@@ -44,6 +44,7 @@ import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.OffsetAdmin.Edge;
 import io.ternmq.admin.OffsetAdmin.Target;
+import io.ternmq.admin.Owed;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.Reading;
@@ -55,6 +56,7 @@ import io.ternmq.admin.TimerAdmin.TimedMessage;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.admin.TransactionAdmin;
+import io.ternmq.admin.common.GroupDeletionPlan;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.runtime.EngineMQ;
 import java.lang.annotation.Retention;
@@ -67,6 +69,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
@@ -226,6 +229,36 @@ class ServerAdminTest {
         admin.groups().delete(idle);
         assertRejected("unknown-group", idle, () -> admin.groups().get(idle));
         assertRejected("unknown-group", idle, () -> admin.members().ofGroup(idle));
+    }
+
+    @OnEachEngine
+    void planLagMetricsAndAlertsCountEveryMessageThatAGroupIsOwed(Setup setup) {
+        open(setup, 1);
+        List<String> dead = deadLetters("a", "b", "c");
+        send("d", "e");
+        receive(group).nack(HOUR);
+        receive(group);
+        receivers.remove(group).close();
+        send("f");
+        admin.deadLetters().retry(group, dead.get(0), Edit.NONE);
+
+        eventually(() -> {
+            GroupDeletionPlan plan = GroupDeletionPlan.of(admin, group);
+            Owed sum = plan.owed().stream().reduce(Owed::merge).orElseThrow();
+            assertThat(plan.unconsumed()).isEqualTo(4);
+            assertThat(sum.dead()).isEqualTo(2);
+            assertThat(sum.bytes()).isPositive();
+            assertThat(sum.lag()).isBetween(3L, 4L); // a database retries a leased message in its own topic
+            assertThat(admin.groups().get(group).lagMessages()).isEqualTo(sum.lag());
+            assertThat(metric("rocketmq_consumer_lag_messages", group).stream()
+                            .mapToLong(Double::longValue)
+                            .sum())
+                    .isEqualTo(sum.lag());
+            assertThat(admin.monitor().reading(Set.of(AlertMetric.LAG_MESSAGES)).lags())
+                    .extractingByKey(group)
+                    .extracting(Reading.GroupLag::messages)
+                    .isEqualTo(sum.lag());
+        });
     }
 
     @OnEachEngine

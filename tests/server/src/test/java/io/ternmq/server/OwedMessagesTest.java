@@ -130,6 +130,7 @@ class OwedMessagesTest {
         eventually(() -> assertThat(count("payments")).isZero());
 
         assertThat(mq.admin().deadLetters("ledger").retryAll()).isEqualTo(2);
+        assertThat(api.get("groups/ledger").get("lagMessages").asInt()).isEqualTo(2);
         eventually(() -> assertThat(count(letters.replace("%", "%25"))).isZero());
 
         outliveRetention();

@@ -269,7 +269,7 @@ async function deleteGroup(name) {
   const plan = await get(path`groups/${name}/plans/delete`);
   ask({
     title: t('Delete {name}?', { name }),
-    text: t('This deletes the group’s committed offsets (current lag: {n} message{n:s}). Its dead letters are kept.', { n: plan.unconsumed }),
+    text: t('This deletes the group’s committed offsets ({n} unconsumed message{n:s}). Its dead letters are kept.', { n: plan.unconsumed }),
     typed: name,
     isDanger: true,
     action: t('Delete group'),

@@ -458,7 +458,7 @@ export default {
   'Consumption enabled': '允许消费',
   'While disabled, the group receives no messages and its lag grows.': '停用期间，消费组收不到消息，堆积会增加。',
   'Allow broadcast consumption': '允许广播消费',
-  'This deletes the group’s committed offsets (current lag: {n} message{n:s}). Its dead letters are kept.': '将删除该消费组的消费位点（当前堆积 {n} 条消息）。死信会保留。',
+  'This deletes the group’s committed offsets ({n} unconsumed message{n:s}). Its dead letters are kept.': '将删除该消费组的消费位点（{n} 条消息未消费）。死信会保留。',
   'Delete group': '删除消费组',
   'Deleted {name}': '已删除 {name}',
   'Lag on all topics': '所有主题的堆积',

@@ -44,6 +44,10 @@ final class GrantChecks {
         return switch (call.operation().name()) {
             case "topics.list" -> visibleTopics(principal, call, target.topics());
             case "groups.list" -> visibleGroups(principal, call, target.groups());
+            case "groups.owed" ->
+                target.groups().owed(name(call)).stream()
+                        .filter(owed -> principal.mayViewTopic(owed.topic()))
+                        .toList();
             case "groups.lanes" ->
                 target.groups().lanes(name(call)).stream()
                         .filter(lane -> principal.mayViewTopic(lane.topic()))
@@ -91,7 +95,7 @@ final class GrantChecks {
             case "topics.list", "groups.list", "deadLetters.summaries" -> principal.requireList();
             case "topics.get", "topics.countOlder", "topics.partitions", "topics.partitionMap", "topics.settings" ->
                 principal.requireViewTopic(name(call));
-            case "groups.get", "groups.lanes", "groups.settings", "members.ofGroup" ->
+            case "groups.get", "groups.owed", "groups.lanes", "groups.settings", "members.ofGroup" ->
                 principal.requireViewGroup(name(call));
             case "topics.purge", "topics.purgeWithin", "topics.purgeBefore", "topics.purgePartitions" ->
                 principal.requireDeleteTopic(name(call));

@@ -74,13 +74,14 @@ public final class AdminExecutor implements AutoCloseable {
                 shard::label,
                 LOG::error,
                 () -> broker.memory().limits().hit(LimitKind.ADMIN_JOBS, ""));
+        var delayLevels = new DelayLevelCounts(shard);
         this.shared = new AdminService.Shared(
                 shard,
                 new ConsumerRules(broker, creation),
                 jobs,
-                new Backlog(shard),
+                new Backlog(shard, delayLevels),
                 new ReentrantLock(),
-                new DelayLevelCounts(shard));
+                delayLevels);
         jobs.auditTo((action, subject, details) -> new Audit(shard)
                 .append(action, subject, AuditText.line(shard.timeMs(), AuditAdmin.SERVER, action, subject, details)));
     }

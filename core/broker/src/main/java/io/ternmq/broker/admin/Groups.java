@@ -4,6 +4,7 @@ import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.GroupView.PartitionProgress;
 import io.ternmq.admin.GroupView.TopicProgress;
+import io.ternmq.admin.Owed;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.admin.common.FairPolicy;
@@ -84,7 +85,7 @@ public final class Groups implements GroupAdmin {
     private long visibleLag(Backlog.Snapshot snapshot, GroupConfig group) {
         return snapshot.byGroup().getOrDefault(group.name(), List.of()).stream()
                 .filter(lag -> shard.principal().mayViewTopic(lag.topic()))
-                .mapToLong(Backlog.Lag::messages)
+                .mapToLong(Owed::lag)
                 .sum();
     }
 
@@ -98,8 +99,32 @@ public final class Groups implements GroupAdmin {
 
     @Override
     public GroupView get(String name) {
-        GroupConfig group = shard.findGroup(name);
         Map<String, Set<String>> elsewhere = peers.of(List.of(name));
+        return view(known(name, elsewhere), elsewhere, true);
+    }
+
+    @Override
+    public List<Owed> owed(String name) {
+        Map<String, Set<String>> elsewhere = peers.of(List.of(name));
+        String group = known(name, elsewhere).name();
+        return backlog.of(group, consumption.of(group, visibleTopics(group, elsewhere))).stream()
+                .filter(owed -> shard.principal().mayViewTopic(owed.topic()))
+                .toList();
+    }
+
+    /** Returns the topics in which the group has offsets in any shard, or has retries. */
+    private List<String> visibleTopics(String group, Map<String, Set<String>> elsewhere) {
+        Set<String> topics = new TreeSet<>(consumption.topics(group));
+        topics.addAll(elsewhere.getOrDefault(group, Set.of()));
+        Topic retries = shard.broker().catalog().topic(Names.retryTopic(group));
+        if (retries != null && backlog.hasRetries(retries)) {
+            topics.add(retries.name());
+        }
+        return topics.stream().filter(shard.principal()::mayViewTopic).toList();
+    }
+
+    private GroupConfig known(String name, Map<String, Set<String>> elsewhere) {
+        GroupConfig group = shard.findGroup(name);
         if (group == null && elsewhere.containsKey(name)) {
             group = peers.absentGroups().get(name);
         }
@@ -109,7 +134,7 @@ public final class Groups implements GroupAdmin {
         if (group == null) {
             throw AdminErrors.unknownGroup(name);
         }
-        return view(group, elsewhere, true);
+        return group;
     }
 
     public boolean exists(String name) {
@@ -324,13 +349,7 @@ public final class Groups implements GroupAdmin {
         owners.keySet().forEach(topic -> filters.putIfAbsent(topic, TopicSubscription.EVERYTHING));
         Map<String, TopicProgress> topics = new TreeMap<>();
         filters.keySet().removeIf(topic -> !shard.principal().mayViewTopic(topic));
-        List<String> visible = Stream.concat(
-                        consumption.topics(group.name()).stream(),
-                        elsewhere.getOrDefault(group.name(), Set.of()).stream())
-                .distinct()
-                .filter(shard.principal()::mayViewTopic)
-                .toList();
-        consumption.of(group.name(), visible).stream()
+        consumption.of(group.name(), visibleTopics(group.name(), elsewhere)).stream()
                 .collect(Collectors.groupingBy(PartitionOffsets::topic))
                 .forEach((topic, offsets) -> topics.put(
                         topic,

@@ -1,6 +1,7 @@
 package io.ternmq.broker.admin;
 
 import io.ternmq.admin.NumberedOffset;
+import io.ternmq.admin.Owed;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionView;
 import io.ternmq.admin.StorageUse;
@@ -166,9 +167,9 @@ public final class Topics implements TopicAdmin {
     public List<TopicGroup> groups(String name) {
 
         return backlog.recent().byTopic().getOrDefault(shard.topic(name).name(), List.of()).stream()
-                .sorted(Comparator.comparing(Backlog.Lag::group))
-                .map(lag -> new TopicGroup(
-                        lag.group(), members.consumerCount(lag.group()), lag.messages(), lag.waitingMs() / 1_000))
+                .sorted(Comparator.comparing(Owed::group))
+                .map(lag ->
+                        new TopicGroup(lag.group(), members.consumerCount(lag.group()), lag.lag(), lag.ageMs() / 1_000))
                 .toList();
     }
 
@@ -492,7 +493,7 @@ public final class Topics implements TopicAdmin {
     private TopicView view(Topic topic, int partitions, Backlog.Snapshot waiting) {
         TopicConfig config = topic.config();
         Meter.Windows sent = sent(topic);
-        List<Backlog.Lag> groups = waiting.byTopic().getOrDefault(topic.name(), List.of());
+        List<Owed> groups = waiting.byTopic().getOrDefault(topic.name(), List.of());
         String type = config.attributes().getOrDefault(TopicSetting.MESSAGE_TYPE.key(), "any");
         return new TopicView(
                 topic.name(),

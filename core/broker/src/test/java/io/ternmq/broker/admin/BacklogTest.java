@@ -15,7 +15,8 @@ class BacklogTest {
         var stallMs = new AtomicLong();
         EpochClock clock = () -> System.currentTimeMillis() + passedMs.addAndGet(stallMs.get());
         try (var shard = new OpenShard(folder, 0, clock)) {
-            var backlog = new Backlog(new ShardAccess(shard.broker()));
+            var access = new ShardAccess(shard.broker());
+            var backlog = new Backlog(access, new DelayLevelCounts(access));
             stallMs.set(10_000);
             Backlog.Snapshot stalled = backlog.recent();
             stallMs.set(0);

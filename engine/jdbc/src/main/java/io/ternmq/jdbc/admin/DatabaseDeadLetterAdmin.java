@@ -2,6 +2,7 @@ package io.ternmq.jdbc.admin;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.MessageQuery;
+import io.ternmq.admin.Owed;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.common.DeadLetterRules;
 import io.ternmq.admin.common.Jobs;
@@ -65,10 +66,26 @@ final class DatabaseDeadLetterAdmin extends DeadLetterRules<TopicState> {
     @Override
     protected Summary summary(TopicState topic) {
         LogRange range = range(topic);
+        return new Summary(group(range.topic()), range.count(), unresolved(context, range));
+    }
+
+    private static long unresolved(AdminContext context, LogRange range) {
         long resolved = context.sql()
                 .numbers("SELECT count(*)" + MARKS + " AND pos < ?", range.id(), range.begin(), range.end())
                 .get(0);
-        return new Summary(group(range.topic()), range.count(), range.count() - resolved);
+        return range.count() - resolved;
+    }
+
+    /** The age is that of the oldest retained dead letter, which may be resolved. */
+    static Owed owed(AdminContext context, TopicState topic) {
+        LogRange range = range(topic);
+        long count = unresolved(context, range);
+        long topicBytes = context.rows().bytes(List.of(topic)).getOrDefault(topic.name(), 0L);
+        long bytes = (long) ((double) topicBytes * count / Math.max(1, range.count()));
+        var oldest = new LogRows.Location(range, range.begin());
+        long nowMs = context.nowMs();
+        long ageMs = nowMs - context.rows().storedMs(List.of(oldest)).getOrDefault(oldest, nowMs);
+        return new Owed(group(topic.name()), topic.name(), 0, 0, 0, count, bytes, Math.max(0, ageMs), 0);
     }
 
     @Override

@@ -5,7 +5,9 @@ import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.GroupView.PartitionProgress;
 import io.ternmq.admin.GroupView.TopicProgress;
+import io.ternmq.admin.Merges;
 import io.ternmq.admin.OffsetAdmin;
+import io.ternmq.admin.Owed;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.admin.common.GroupPause;
@@ -56,6 +58,21 @@ record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
     @Override
     public GroupView get(String name) {
         return views(List.of(context.catalog().group(name)), true).get(0);
+    }
+
+    @Override
+    public List<Owed> owed(String name) {
+        String group = context.catalog().group(name).name();
+        List<Owed> parts =
+                new ArrayList<>(context.progress().owed(context.progress().ofGroups(List.of(group))));
+        String retries = Owed.retryTopic(group);
+        if (context.catalog().find(retries).isPresent()) {
+            parts.add(Owed.retrying(group, new WaitingRows(context).counts().getOrDefault(retries, 0L)));
+        }
+        context.catalog()
+                .find(JdbcNames.DEAD_LETTER_PREFIX + group)
+                .ifPresent(letters -> parts.add(DatabaseDeadLetterAdmin.owed(context, letters)));
+        return Merges.byKey(parts.stream().filter(Owed::hasMessages), Owed::topic, Owed::merge);
     }
 
     private List<GroupView> views(List<Group> groups, boolean withPartitions) {

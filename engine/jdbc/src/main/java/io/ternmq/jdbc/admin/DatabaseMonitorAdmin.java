@@ -8,6 +8,7 @@ import io.ternmq.admin.HistoryMetric;
 import io.ternmq.admin.Merges;
 import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.MonitorAdmin;
+import io.ternmq.admin.Owed;
 import io.ternmq.admin.Reading;
 import io.ternmq.admin.StorageUse;
 import io.ternmq.admin.TopicAdmin.Purpose;
@@ -21,13 +22,11 @@ import io.ternmq.admin.problem.GroupRules;
 import io.ternmq.admin.problem.HealthRules;
 import io.ternmq.admin.problem.ProblemList;
 import io.ternmq.admin.problem.ServiceRules;
-import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
 import io.ternmq.jdbc.consume.LiveMember;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.topic.DiscardRows;
 import io.ternmq.jdbc.topic.JdbcTopics;
-import io.ternmq.protocol.attribute.TopicRetention;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -38,9 +37,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /** Health, statistics and metrics of a queue in a database. They cover all processes that use its tables. */
 final class DatabaseMonitorAdmin implements MonitorAdmin {
@@ -118,38 +117,18 @@ final class DatabaseMonitorAdmin implements MonitorAdmin {
 
     private Map<String, Reading.GroupLag> lagsByGroup() {
         Map<String, List<LiveMember>> members = context.progress().members();
-        List<TopicLag> lags = context.progress().all().stream()
-                .filter(lag -> lag.messages() > 0 && TopicState.purpose(lag.topic()) != Purpose.RETRY)
-                .toList();
-        List<TopicState> own =
-                context.catalog().topics(lags.stream().map(TopicLag::topic).collect(Collectors.toSet())).stream()
-                        .filter(topic -> TopicRetention.of(topic.attributes()).isDeclared())
-                        .toList();
-        Map<String, TopicState> byName = own.stream().collect(Collectors.toMap(TopicState::name, topic -> topic));
-        Map<String, Long> bytes = context.rows().bytes(own);
-        return lags.stream()
+        return context.progress().owed(context.progress().all()).stream()
+                .filter(owed -> owed.lag() > 0)
                 .collect(Collectors.toMap(
-                        TopicLag::group,
-                        lag -> new Reading.GroupLag(
-                                lag.messages(),
-                                lag.waitingMs(),
-                                lag.topic(),
-                                members.getOrDefault(lag.group(), List.of()).size(),
-                                retentionPercent(lag, byName.get(lag.topic()), bytes.getOrDefault(lag.topic(), 0L)),
-                                lag.topic()),
+                        Owed::group,
+                        owed -> new Reading.GroupLag(
+                                owed.lag(),
+                                owed.ageMs(),
+                                owed.topic(),
+                                members.getOrDefault(owed.group(), List.of()).size(),
+                                owed.retentionPercent(),
+                                owed.topic()),
                         Reading.GroupLag::merge));
-    }
-
-    /** @param topic null if the topic uses the default retention */
-    private int retentionPercent(TopicLag lag, @Nullable TopicState topic, long topicBytes) {
-        long behind = lag.partitions().stream()
-                .mapToLong(partition -> partition.range().end() - partition.oldest())
-                .max()
-                .orElse(0);
-        return TopicRetention.of(topic == null ? Map.of() : topic.attributes())
-                .usedPercent(
-                        lag.waitingMs(),
-                        topic == null ? 0 : (double) topicBytes * behind / Math.max(1, topic.messages()));
     }
 
     /** The sizes of tables are the database's own statistics, which MySQL refreshes only from time to time. */
@@ -237,12 +216,13 @@ final class DatabaseMonitorAdmin implements MonitorAdmin {
         topics.forEach(topic ->
                 metrics.value(topic.total(), "topic", topic.name(), "message_type", "normal", "is_system", "false"));
         metrics.counter("rocketmq_messages_out", "Messages delivered to consumers");
-        lags.stream()
-                .limit(QueueSeries.PAIRS_MAX)
-                .forEach(lag -> metrics.value(given(lag), pair(lag).labels()));
-        QueueSeries.lags(metrics, lags.stream().map(DatabaseMonitorAdmin::pair).toList());
-        Map<String, Long> groupLags =
-                lags.stream().collect(Collectors.toMap(TopicLag::group, TopicLag::messages, Long::sum));
+        List<Owed> owed = context.progress().owed(lags);
+        Predicate<String> isSystem = topic -> TopicState.purpose(topic) == Purpose.SYSTEM;
+        for (int i = 0; i < Math.min(lags.size(), QueueSeries.PAIRS_MAX); i++) {
+            metrics.value(given(lags.get(i)), QueueSeries.labels(owed.get(i), isSystem));
+        }
+        QueueSeries.lags(metrics, owed, isSystem);
+        Map<String, Long> groupLags = owed.stream().collect(Collectors.toMap(Owed::group, Owed::lag, Long::sum));
         FairKeySeries.add(metrics, admin.groups(), admin.offsets(), group -> groupLags.getOrDefault(group, 0L));
         QueueSeries.beginExpired(metrics);
         var expired = context.sql().call(context.parts().expiry().expired()::read);
@@ -273,20 +253,6 @@ final class DatabaseMonitorAdmin implements MonitorAdmin {
                 process,
                 Merges.concat(metrics.list(), HealthRules.metrics(health.problems())),
                 List.of()));
-    }
-
-    private static QueueSeries.Pair pair(TopicLag lag) {
-        Purpose purpose = TopicState.purpose(lag.topic());
-        long ready =
-                lag.partitions().stream().mapToLong(PartitionLag::undelivered).sum();
-        return new QueueSeries.Pair(
-                lag.group(),
-                lag.topic(),
-                purpose == Purpose.RETRY,
-                purpose == Purpose.SYSTEM,
-                ready,
-                lag.messages() - ready,
-                lag.waitingMs());
     }
 
     /** The database's disk usage is not available. A database that is down is reported under the corruption metric. */

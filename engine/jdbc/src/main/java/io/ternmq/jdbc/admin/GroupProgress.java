@@ -1,8 +1,11 @@
 package io.ternmq.jdbc.admin;
 
+import io.ternmq.admin.Owed;
 import io.ternmq.jdbc.consume.GroupPosition;
 import io.ternmq.jdbc.consume.LiveMember;
 import io.ternmq.jdbc.consume.StoredProgress;
+import io.ternmq.jdbc.topic.JdbcNames;
+import io.ternmq.protocol.attribute.TopicRetention;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -59,8 +62,12 @@ record GroupProgress(AdminSql sql, AdminParts parts, CatalogReader catalog, LogR
         }
     }
 
-    /** A group's lag on a topic. The group has consumed at least one of the topic's partitions. */
-    record TopicLag(String group, String topic, List<PartitionLag> partitions) {
+    /** A group's lag on a topic. The group has consumed one of its partitions, or has retries in it. */
+    record TopicLag(String group, TopicState state, List<PartitionLag> partitions) {
+        String topic() {
+            return state.name();
+        }
+
         long messages() {
             return partitions.stream().mapToLong(PartitionLag::messages).sum();
         }
@@ -69,12 +76,33 @@ record GroupProgress(AdminSql sql, AdminParts parts, CatalogReader catalog, LogR
             return partitions.stream().mapToLong(PartitionLag::waitingMs).max().orElse(0);
         }
 
+        private Owed owed(long topicBytes) {
+            long unread =
+                    partitions.stream().mapToLong(PartitionLag::undelivered).sum();
+            long behind = partitions.stream()
+                    .mapToLong(partition -> partition.range().end() - partition.oldest())
+                    .max()
+                    .orElse(0);
+            double messageBytes = (double) topicBytes / Math.max(1, state.messages());
+            TopicRetention retention = TopicRetention.of(state.attributes());
+            return new Owed(
+                    group,
+                    topic(),
+                    unread,
+                    messages() - unread,
+                    0,
+                    0,
+                    (long) (messageBytes * messages()),
+                    waitingMs(),
+                    retention.isDeclared() ? retention.usedPercent(waitingMs(), messageBytes * behind) : 0);
+        }
+
         Stream<Claim> claims() {
             return partitions.stream().flatMap(lag -> Stream.ofNullable(lag.claim));
         }
     }
 
-    /** Returns the lag of all groups, sorted by group and topic. */
+    /** Returns the lag of all groups. */
     List<TopicLag> all() {
         return read("1 = 1", List.of());
     }
@@ -85,6 +113,16 @@ record GroupProgress(AdminSql sql, AdminParts parts, CatalogReader catalog, LogR
 
     List<TopicLag> ofTopics(List<String> topics) {
         return read(AdminSql.in("t.name", topics), topics);
+    }
+
+    /** Leaves out dead letters and the retries that are not due, because counting those reads all their rows. */
+    List<Owed> owed(List<TopicLag> lags) {
+        Map<String, TopicState> lagging = new HashMap<>();
+        lags.stream().filter(lag -> lag.messages() > 0).forEach(lag -> lagging.put(lag.topic(), lag.state));
+        Map<String, Long> bytes = rows.bytes(List.copyOf(lagging.values()));
+        return lags.stream()
+                .map(lag -> lag.owed(bytes.getOrDefault(lag.topic(), 0L)))
+                .toList();
     }
 
     /** Returns the members in all processes, by group. */
@@ -107,19 +145,26 @@ record GroupProgress(AdminSql sql, AdminParts parts, CatalogReader catalog, LogR
                         row.getLong(5),
                         StoredProgress.of(row.getLong(6), row.getString(7))),
                 values);
-        Map<String, TopicState> topics =
-                catalog.topics(claims.stream().map(Claim::topic).collect(Collectors.toSet())).stream()
-                        .collect(Collectors.toMap(TopicState::name, topic -> topic));
         Map<List<String>, Map<Integer, Claim>> pairs = new LinkedHashMap<>();
         claims.forEach(claim -> pairs.computeIfAbsent(List.of(claim.group, claim.topic), any -> new HashMap<>())
                 .put(claim.part, claim));
+        // A group is owed its retries before it has claimed their partition.
+        catalog.rows(
+                        "SELECT g.name, t.name FROM tern_grp g JOIN tern_topic t ON t.name = CONCAT('"
+                                + JdbcNames.RETRY_PREFIX + "', g.name) WHERE " + condition,
+                        row -> List.of(row.getString(1), row.getString(2)),
+                        values)
+                .forEach(pair -> pairs.putIfAbsent(pair, Map.of()));
+        Map<String, TopicState> topics =
+                catalog.topics(pairs.keySet().stream().map(List::getLast).collect(Collectors.toSet())).stream()
+                        .collect(Collectors.toMap(TopicState::name, topic -> topic));
         List<TopicLag> lags = new ArrayList<>();
         pairs.forEach((pair, byPart) -> {
             TopicState topic = topics.get(pair.get(1));
-            if (topic != null) {
+            if (topic != null && (!byPart.isEmpty() || topic.messages() > 0)) {
                 lags.add(new TopicLag(
                         pair.get(0),
-                        topic.name(),
+                        topic,
                         topic.partitions().stream()
                                 .map(range -> new PartitionLag(range, byPart.get(range.id()), 0))
                                 .toList()));
@@ -139,7 +184,7 @@ record GroupProgress(AdminSql sql, AdminParts parts, CatalogReader catalog, LogR
         return lags.stream()
                 .map(topic -> new TopicLag(
                         topic.group,
-                        topic.topic,
+                        topic.state,
                         topic.partitions.stream()
                                 .map(lag -> new PartitionLag(
                                         lag.range,

@@ -32,8 +32,12 @@ import io.ternmq.TernMQ;
 import io.ternmq.TopicMessages;
 import io.ternmq.TopicPurge;
 import io.ternmq.UnavailableException;
+import io.ternmq.admin.EscapingAdmin;
+import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.Owed;
 import io.ternmq.contract.EngineFeature;
 import io.ternmq.contract.model.LogModel.Entry;
+import io.ternmq.runtime.EngineMQ;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -145,6 +149,23 @@ final class LogCalls extends Part {
         eventually(() -> assertThat(mq.admin().lag(group, topic).messages())
                 .as("lag after %s", operation)
                 .isEqualTo(model.waiting().size()));
+        eventually(() -> checkOwed(operation));
+    }
+
+    /** A group is owed a topic's messages once it has an offset there. */
+    private void checkOwed(Operation operation) {
+        GroupAdmin groups =
+                EscapingAdmin.of(EngineMQ.engineOf(mq).serverAdmin()).groups();
+        boolean hasOffsets = groups.get(group).topics().stream()
+                .anyMatch(each -> each.topic().equals(topic) && !each.offsets().isEmpty());
+        if (hasOffsets) {
+            assertThat(groups.owed(group).stream()
+                            .filter(owed -> owed.topic().equals(topic))
+                            .mapToLong(Owed::unconsumed)
+                            .sum())
+                    .as("owed after %s", operation)
+                    .isEqualTo(model.waiting().size());
+        }
     }
 
     void finish() throws Exception {

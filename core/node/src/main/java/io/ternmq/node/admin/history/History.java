@@ -6,10 +6,10 @@ import io.ternmq.admin.GroupView;
 import io.ternmq.admin.HistoryMetric;
 import io.ternmq.admin.MonitorAdmin;
 import io.ternmq.admin.MonitorAdmin.Point;
+import io.ternmq.admin.Owed;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.broker.admin.AdminService;
-import io.ternmq.broker.admin.Backlog;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.traffic.Traffic;
 import java.io.IOException;
@@ -59,7 +59,7 @@ public final class History {
     private final Map<SeriesKey, Double> fiveMinutes = new HashMap<>();
     private @Nullable HistoryDirectory hour;
     private @Nullable HistoryDirectory month;
-    private List<Backlog.Lag> lags = List.of();
+    private List<Owed> lags = List.of();
     private long lastMs;
     private long coarseFromMs;
     private long round;
@@ -172,7 +172,7 @@ public final class History {
     /** Returns the current non-zero backlog gauges. */
     private Map<SeriesKey, Double> gauges() {
         Map<SeriesKey, Double> gauges = new HashMap<>();
-        lags.forEach(lag -> addLag(gauges, lag.topic(), lag.group(), lag.messages(), lag.waitingMs() / SECOND_MS));
+        lags.forEach(lag -> addLag(gauges, lag.topic(), lag.group(), lag.lag(), lag.ageMs() / SECOND_MS));
         return gauges;
     }
 

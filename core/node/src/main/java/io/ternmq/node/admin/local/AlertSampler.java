@@ -1,13 +1,13 @@
 package io.ternmq.node.admin.local;
 
 import io.ternmq.admin.AlertMetric;
+import io.ternmq.admin.Owed;
 import io.ternmq.admin.Reading;
 import io.ternmq.admin.Reading.GroupLag;
 import io.ternmq.admin.Reading.Sent;
 import io.ternmq.admin.Reading.State;
 import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.broker.admin.AdminService;
-import io.ternmq.broker.admin.Backlog;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.traffic.Meter;
 import io.ternmq.broker.traffic.Traffic;
@@ -54,21 +54,15 @@ record AlertSampler(LocalShard shard, AdminSettings settings) {
         }
     }
 
-    /** Returns the total lag of each lagging group, excluding retry topics. */
-    static Map<String, GroupLag> byGroup(AdminService adminService, List<Backlog.Lag> all) {
+    /** Returns the total lag of each lagging group. */
+    static Map<String, GroupLag> byGroup(AdminService adminService, List<Owed> all) {
         Map<String, GroupLag> lags = new HashMap<>();
-        for (Backlog.Lag lag : all) {
-            if (!lag.isRetry() && lag.messages() > 0) {
+        for (Owed lag : all) {
+            if (lag.lag() > 0) {
                 int members = adminService.members().consumerCount(lag.group());
                 lags.merge(
                         lag.group(),
-                        new GroupLag(
-                                lag.messages(),
-                                lag.waitingMs(),
-                                lag.topic(),
-                                members,
-                                lag.retentionPercent(),
-                                lag.topic()),
+                        new GroupLag(lag.lag(), lag.ageMs(), lag.topic(), members, lag.retentionPercent(), lag.topic()),
                         GroupLag::merge);
             }
         }

@@ -5,7 +5,6 @@ import io.ternmq.admin.common.FairKeySeries;
 import io.ternmq.admin.common.MetricFamilies;
 import io.ternmq.admin.common.QueueSeries;
 import io.ternmq.broker.admin.AdminService;
-import io.ternmq.broker.admin.Backlog;
 import io.ternmq.broker.admin.ServerStats;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.Follower;
@@ -52,7 +51,7 @@ record BrokerSeries(Broker broker) {
                 "ternmq_delivery_latency_seconds",
                 "Age of the oldest message in a response when it was delivered to a consumer",
                 broker.traffic().deliveryLatencies());
-        lags(metrics, adminService.backlog().recent().lags());
+        QueueSeries.lags(metrics, adminService.backlog().recent().lags(), Names::isSystemTopic);
         FairKeySeries.add(
                 metrics,
                 adminService.groups(),
@@ -189,21 +188,6 @@ record BrokerSeries(Broker broker) {
                         isRetry(topic)),
                 messages,
                 bytes);
-    }
-
-    private static void lags(MetricFamilies metrics, List<Backlog.Lag> lags) {
-        QueueSeries.lags(
-                metrics,
-                lags.stream()
-                        .map(lag -> new QueueSeries.Pair(
-                                lag.group(),
-                                lag.topic(),
-                                lag.isRetry(),
-                                Names.isSystemTopic(lag.topic()),
-                                lag.ready(),
-                                lag.inFlight(),
-                                lag.waitingMs()))
-                        .toList());
     }
 
     private void clients(MetricFamilies metrics) {

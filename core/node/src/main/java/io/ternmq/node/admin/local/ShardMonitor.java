@@ -7,6 +7,7 @@ import io.ternmq.admin.HistoryMetric;
 import io.ternmq.admin.Merges;
 import io.ternmq.admin.MetricsSnapshot;
 import io.ternmq.admin.MonitorAdmin;
+import io.ternmq.admin.Owed;
 import io.ternmq.admin.Reading;
 import io.ternmq.admin.StorageUse;
 import io.ternmq.admin.problem.AttentionView;
@@ -16,7 +17,6 @@ import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.admin.problem.ProblemList;
 import io.ternmq.admin.problem.ServiceRules;
 import io.ternmq.broker.admin.AdminService;
-import io.ternmq.broker.admin.Backlog;
 import io.ternmq.broker.admin.ServerStats;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.node.LocalShard;
@@ -114,7 +114,7 @@ final class ShardMonitor implements MonitorAdmin {
     @Override
     public Stats stats() {
         Broker broker = shard.broker();
-        List<Backlog.Lag> lags = service.backlog().recent().lags();
+        List<Owed> lags = service.backlog().recent().lags();
         ServerStats.Waiting waiting = service.serverStats().waiting();
         ShardStats shardStats = service.serverStats().stats();
         return new Stats(
@@ -124,8 +124,8 @@ final class ShardMonitor implements MonitorAdmin {
                 broker.traffic().allDelivered().minute().messagesPerSecond(),
                 service.topics().ofApplications().size(),
                 broker.catalog().groups().size(),
-                lags.stream().mapToLong(Backlog.Lag::messages).sum(),
-                lags.stream().mapToLong(Backlog.Lag::waitingMs).max().orElse(0) / 1_000,
+                lags.stream().mapToLong(Owed::lag).sum(),
+                lags.stream().mapToLong(Owed::ageMs).max().orElse(0) / 1_000,
                 waiting.deadLetters().values().stream()
                         .mapToLong(Long::longValue)
                         .sum(),

@@ -5,6 +5,7 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.Merges;
+import io.ternmq.admin.Owed;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.common.TopicRemoval;
 import java.util.Comparator;
@@ -36,6 +37,11 @@ final class AllGroups implements GroupAdmin {
     @Override
     public GroupView get(String name) {
         return calls.merged(admin -> admin.groups().get(name), GroupView::merge);
+    }
+
+    @Override
+    public List<Owed> owed(String name) {
+        return Merges.byKey(calls.items(admin -> admin.groups().owed(name)), Owed::topic, Owed::merge);
     }
 
     @Override
