@@ -228,6 +228,9 @@ class DefaultModeTest {
         try (var first = start(Application.class, database, MEMORY, noRelay);
                 var second = start(Application.class, database, MEMORY, noRelay)) {
             placeOneAndRollBackAnother(first);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() ->
+                            second.getBean(TernMQ.class).admin().outboxLag().isPresent());
 
             Producer hasty = second.getBean(TernMQ.class)
                     .producer()
