@@ -177,8 +177,9 @@ final class Audit extends Part {
             long least = run.model
                     .where(item -> item.isStuck && item.state == State.VISIBLE && item.isOwed() && !item.wasDelivered)
                     .size();
-            // The gaps that compaction leaves behind a stuck message count as lag.
-            boolean hasGaps = run.has(Row.COMPACTED) && most > 0;
+            // The gaps that compaction leaves behind a stuck message count as lag. A group that reads by offset cannot
+            // commit past that message, so everything behind it does.
+            boolean hasGaps = (run.has(Row.COMPACTED) || run.has(Row.BY_OFFSET)) && most > 0;
             assertThat(lag.getAsLong())
                     .as("%s: lag", Rule.FIGURES_AGREE)
                     .isBetween(least, hasGaps ? Long.MAX_VALUE : most);
