@@ -53,8 +53,8 @@ public final class ServerSetting {
             "feature.level",
             WholeNumber.of(FeatureLevel.OLDEST.number(), FeatureLevel.NEWEST.number()),
             Integer.toString(FeatureLevel.NEWEST.number()),
-            "Feature level of a new server or cluster. Version 0.5 can open level 6, and a lower number counts as 6. "
-                    + "Existing data keeps its level, or gets level 6, until 'tern upgrade finalize'.");
+            "Feature level of a new server or cluster. Version 0.6 can open level 7, and 0.5 level 6. A lower "
+                    + "number counts as 6. Existing data keeps its level, or gets level 6, until 'tern upgrade finalize'.");
 
     public static final Setting<String> STORE_URL = define(
             "store.url",

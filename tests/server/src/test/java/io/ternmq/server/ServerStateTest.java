@@ -38,7 +38,7 @@ class ServerStateTest {
         write("gone");
         assertSurvivesARestart();
 
-        api.text("PUT", "cluster/upgrade", "{\"level\": 7}");
+        api.text("PUT", "cluster/upgrade", "{\"level\": 8}");
         write("new");
         for (String path : List.of("users", "schedules", "alerts/rules", "alerts/channels")) {
             api.text("DELETE", path + "/gone", "");

@@ -2,7 +2,7 @@
 export default {
   'data.dir': '存放全部持久化数据的目录，不存在时自动创建。',
   'data.definitions': '由 GET /api/v1/definitions 导出的主题、消费组和计划任务文件。服务器还没有主题和消费组时，在启动时导入。',
-  'feature.level': '新服务器或新集群的功能级别。0.5 版可以打开级别 6，更低的数字按 6 处理。已有数据在执行 tern upgrade finalize 之前保持原级别，低于 6 的会升至 6。',
+  'feature.level': '新服务器或新集群的功能级别。0.6 版可以打开级别 7，0.5 版可以打开级别 6，更低的数字按 6 处理。已有数据在执行 tern upgrade finalize 之前保持原级别，低于 6 的会升至 6。',
   'store.url': '通过 HTTP 提供此数据库中的队列，而不是 data.dir 中的队列。其他协议均关闭。',
   'store.settings': 'store.url 中队列的设置，例如 prefix=shop_,retention.time=72h。',
   'server.host': '监听地址；0.0.0.0 表示本机的所有地址。',

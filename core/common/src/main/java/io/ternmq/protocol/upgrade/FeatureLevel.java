@@ -17,7 +17,9 @@ public enum FeatureLevel {
     /** The formats of version 0.5. */
     V0_5(6),
     /** The formats of version 0.6. */
-    V0_6(7);
+    V0_6(7),
+    /** The formats of version 0.7. */
+    V0_7(8);
 
     /** The level of data that stores none. */
     public static final FeatureLevel OLDEST = V0_1;
@@ -25,7 +27,7 @@ public enum FeatureLevel {
     /** A shard raises older data to this level before it serves. Programs that do not know it are rejected. */
     public static final FeatureLevel OLDEST_SERVED = V0_5;
 
-    public static final FeatureLevel NEWEST = V0_6;
+    public static final FeatureLevel NEWEST = V0_7;
 
     private final int number;
 

@@ -169,7 +169,7 @@ class ConsoleTest extends ConsoleScenarios {
         try (Console own = Console.start(Console.Setup.CLUSTER, other, "feature.level=6")) {
             page.go(own.page("settings"));
             page.click("Finalize upgrade");
-            page.sees("The feature level rises to 7");
+            page.sees("The feature level rises to 8");
             page.click("Finalize upgrade");
             page.sees("The upgrade is final");
             page.seesNoMore("Finalize upgrade");

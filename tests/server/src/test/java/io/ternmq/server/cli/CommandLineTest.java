@@ -12,7 +12,7 @@ class CommandLineTest {
     @Test
     void printsTheVersionForPeopleAndForPrograms() {
         assertThat(tern.run("version")).isEqualTo(ExitStatus.OK);
-        assertThat(tern.out()).startsWith("TernMQ ").contains("(Java ", "feature levels up to 7");
+        assertThat(tern.out()).startsWith("TernMQ ").contains("(Java ", "feature levels up to 8");
         assertThat(tern.run("version", "--json")).isEqualTo(ExitStatus.OK);
         assertThat(tern.json().text("version", "")).isNotEmpty();
     }

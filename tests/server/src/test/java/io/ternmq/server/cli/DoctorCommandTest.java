@@ -147,8 +147,8 @@ class DoctorCommandTest {
     @Test
     void nothingTouchesTheDirectoryOfANewerVersion() throws Exception {
         Path data = Files.createDirectory(folder.resolve("data"));
-        Files.writeString(data.resolve("format"), "7\n");
-        String reason = "has feature level 8 (expected: at most 7; it was written by a newer TernMQ)";
+        Files.writeString(data.resolve("format"), "8\n");
+        String reason = "has feature level 9 (expected: at most 8; it was written by a newer TernMQ)";
         var tern = new CommandRun();
 
         assertThat(tern.run("server", "--data", data.toString())).isEqualTo(ExitStatus.FAILED);

@@ -36,11 +36,11 @@ class UpgradeCommandTest {
         try (var server = ServerFixture.start(folder)) {
             var tern = new ServerCommands(server.address());
             tern.succeed("upgrade status");
-            assertThat(tern.out()).contains("feature level 7, the newest");
+            assertThat(tern.out()).contains("feature level 8, the newest");
             tern.succeed("upgrade finalize");
             assertThat(tern.out()).contains("nothing to change");
         }
-        assertThat(folder.resolve("format")).hasContent("6");
+        assertThat(folder.resolve("format")).hasContent("7");
     }
 
     @ParameterizedTest
@@ -60,10 +60,10 @@ class UpgradeCommandTest {
             tern.succeed("doctor");
             assertThat(tern.out())
                     .containsPattern("warn +retention .* stopped \\(lag 0")
-                    .containsPattern("warn +upgrade +feature level 6 of 7")
+                    .containsPattern("warn +upgrade +feature level 6 of 8")
                     .contains("tern upgrade finalize");
-            tern.fail("upgrade finalize --level 8");
-            assertThat(tern.err()).contains("level: 8 (expected: at most 7");
+            tern.fail("upgrade finalize --level 9");
+            assertThat(tern.err()).contains("level: 9 (expected: at most 8");
             assertThat(mq.admin().featureLevel()).isEqualTo(6);
             assertThat(folder.resolve("format")).hasContent("5");
 
@@ -72,22 +72,22 @@ class UpgradeCommandTest {
                 case "java" -> assertThat(mq.admin().finalizeUpgrade()).isTrue();
                 default ->
                     assertThat(new HttpApi(server.server().httpPorts().get(0), "")
-                                    .json("PUT", "cluster/upgrade", "{\"level\": 7}")
+                                    .json("PUT", "cluster/upgrade", "{\"level\": 8}")
                                     .path("level")
                                     .asInt())
-                            .isEqualTo(7);
+                            .isEqualTo(8);
             }
 
-            assertThat(mq.admin().featureLevel()).isEqualTo(7);
+            assertThat(mq.admin().featureLevel()).isEqualTo(8);
             tern.fail("upgrade finalize --level 2");
-            assertThat(tern.err()).contains("level: 2 (expected: at least 7");
+            assertThat(tern.err()).contains("level: 2 (expected: at least 8");
             tern.succeed("audit");
             assertThat(tern.out()).contains("upgrade finalize");
         }
         try (var server = ServerFixture.start(folder, port, "grpc.enabled=false", "feature.level=2")) {
             var tern = new ServerCommands(server.address());
             tern.succeed("upgrade status");
-            assertThat(tern.out()).contains("feature level 7");
+            assertThat(tern.out()).contains("feature level 8");
         }
     }
 
@@ -156,13 +156,13 @@ class UpgradeCommandTest {
             nodes.set(2, new TestNode.InProcess(arguments(ports, 2), () -> false));
             await().atMost(TestNode.TIMEOUT).untilAsserted(() -> tern.succeed("upgrade finalize"));
             await().atMost(TestNode.TIMEOUT)
-                    .untilAsserted(() -> assertThat(folder.resolve("n2/format")).hasContent("6"));
+                    .untilAsserted(() -> assertThat(folder.resolve("n2/format")).hasContent("7"));
             await().atMost(TestNode.TIMEOUT).untilAsserted(() -> tern.succeed("list orders --json"));
             assertThat(tern.out()).contains("before");
 
             nodes.get(2).stop();
             nodes.set(2, new TestNode.Forked(released, arguments(ports, 2), folder.resolve("locked-out.log")));
-            assertThat(nodes.get(2).awaitFailure()).contains("has feature level 7", "Nothing was changed");
+            assertThat(nodes.get(2).awaitFailure()).contains("has feature level 8", "Nothing was changed");
         } finally {
             for (TestNode node : nodes) {
                 node.kill();

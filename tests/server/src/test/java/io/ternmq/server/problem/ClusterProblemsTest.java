@@ -221,7 +221,7 @@ class ClusterProblemsTest {
         views(0).awaitBeginOverHttp(MIXED_VERSIONS); // the leader itself serves the broker port
         assertThat(views(0).http().text("GET", "problems", "")).doesNotContain("task-failed");
         for (String command : List.of("upgrade status", "upgrade finalize")) {
-            assertThat(views(0).tern(command)).contains("level 7 needs a newer version on every node");
+            assertThat(views(0).tern(command)).contains("level 8 needs a newer version on every node");
         }
 
         nodes[2].stop();
