@@ -57,6 +57,7 @@ public record HealthProblem(
      * @param blockedKey the ordering key of the failing message behind which they wait
      * @param failure the consumer's last error. It may quote a message, so the problem's detail leaves it out
      * @param bytes their estimated size; 0 if not known
+     * @param session the client id of the MQTT session that has waited longest for them; null if none, or not known
      */
     public record AffectedMessages(
             @Name(Name.Of.GROUP) @Nullable String group,
@@ -65,7 +66,8 @@ public record HealthProblem(
             long seconds,
             @Nullable String blockedKey,
             @Nullable String failure,
-            long bytes) {
+            long bytes,
+            @Nullable String session) {
 
         public AffectedMessages(
                 @Nullable String group,
@@ -74,7 +76,7 @@ public record HealthProblem(
                 long seconds,
                 @Nullable String blockedKey,
                 @Nullable String failure) {
-            this(group, topic, messages, seconds, blockedKey, failure, 0);
+            this(group, topic, messages, seconds, blockedKey, failure, 0, null);
         }
     }
 

@@ -23,6 +23,17 @@ public interface MqttAdmin {
     void deleteSession(String clientId);
 
     /**
+     * Deletes a session unless its client has been connected after the given time. Returns whether it did.
+     *
+     * @param offlineSince as the session was listed
+     */
+    @Audited(
+            value = "mqtt session delete",
+            parameters = {"subject", "unused since"},
+            result = "deleted")
+    boolean deleteUnusedSession(String clientId, Instant offlineSince);
+
+    /**
      * @param clientId selects one session; empty for all
      * @param topic selects the subscriptions that match this topic name; empty for all
      */
@@ -55,17 +66,24 @@ public interface MqttAdmin {
      * @param prefix a prefix of the client id; empty for all
      * @param user the session's owner; empty for all
      * @param connected null for all
+     * @param offlineMs selects the sessions that have been offline for at least so long; 0 for all
      */
     record SessionQuery(
-            String prefix, String user, @Nullable Boolean connected) {}
+            String prefix, String user, @Nullable Boolean connected, long offlineMs) {
+
+        public SessionQuery(String prefix, String user, @Nullable Boolean connected) {
+            this(prefix, user, connected, 0);
+        }
+    }
 
     /**
      * @param user its owner; null if it was created without a login
      * @param address the client's address; null while it is offline
      * @param persistent whether the session outlives its connection
-     * @param expiresAt when an offline session ends; null while the client is connected
+     * @param expiresAt when an offline session ends; null while the client is connected, or if it never ends
      * @param queuedMessages the stored QoS 1 and 2 messages that the client has not acknowledged
      * @param droppedMessages the messages that the session has lost to a limit, retention or a revoked right
+     * @param offlineSince no earlier than the end of its last connection; null while the client is connected
      */
     record MqttSessionView(
             String clientId,
@@ -76,7 +94,8 @@ public interface MqttAdmin {
             @Nullable Instant expiresAt,
             int subscriptions,
             long queuedMessages,
-            long droppedMessages) {}
+            long droppedMessages,
+            @Nullable Instant offlineSince) {}
 
     record MqttSubscriptionView(
             String clientId, String filter, int qos, boolean noLocal, boolean retainAsPublished, boolean connected) {}

@@ -242,7 +242,8 @@ public final class GroupRules {
                         older.seconds(),
                         null,
                         first.failure() == null ? second.failure() : first.failure(),
-                        first.bytes() + second.bytes()));
+                        first.bytes() + second.bytes(),
+                        older.session()));
     }
 
     public static HealthProblem problem(ProblemKind kind, AffectedMessages waiting) {

@@ -517,7 +517,7 @@ public enum LimitKind {
             "persistent MQTT sessions",
             Size.setting("mqtt.sessions-max"),
             "Clients that ask for a new persistent session are rejected.",
-            "raise mqtt.sessions-max, or lower mqtt.session-expiry-max"),
+            "delete abandoned sessions with 'tern unused', or raise mqtt.sessions-max"),
     MQTT_RETAINED(
             Effect.SHARED,
             Unit.COUNT,
@@ -551,7 +551,7 @@ public enum LimitKind {
             Unit.COUNT,
             "messages queued for one MQTT client",
             Size.setting("mqtt.session-messages-max"),
-            "Messages are dropped, the oldest first if the session is persistent.",
+            "A persistent session loses its oldest messages. Without a queue on disk, at least 100,000 can wait.",
             "make the client read faster or connect more often, or raise mqtt.session-messages-max"),
     MQTT_SESSION_EXPIRY(
             Effect.REJECTS_CLIENT,

@@ -35,19 +35,38 @@ public final class RetentionRules {
      * @param group the group that holds the oldest of them; null if they precede the start of every group
      * @param ageMs the age of the oldest
      * @param blocksSends whether the topic rejects sends because of them
+     * @param session the client id of the holder, if the group is {@link #SESSIONS} and it is known
      */
     public record OverdueBacklog(
-            @Nullable String group, String topic, long messages, long bytes, long ageMs, boolean blocksSends) {
+            @Nullable String group,
+            String topic,
+            long messages,
+            long bytes,
+            long ageMs,
+            boolean blocksSends,
+            @Nullable String session) {
+
+        /** For a backlog that no MQTT session holds. */
+        public OverdueBacklog(
+                @Nullable String group, String topic, long messages, long bytes, long ageMs, boolean blocksSends) {
+            this(group, topic, messages, bytes, ageMs, blocksSends, null);
+        }
 
         /** Adds another backlog. The sum names the group and the topic of the older one. */
         public OverdueBacklog plus(OverdueBacklog other) {
             OverdueBacklog older = other.ageMs > ageMs ? other : this;
             return new OverdueBacklog(
-                    older.group, older.topic, messages + other.messages, bytes + other.bytes, older.ageMs, blocksSends);
+                    older.group,
+                    older.topic,
+                    messages + other.messages,
+                    bytes + other.bytes,
+                    older.ageMs,
+                    blocksSends,
+                    older.session);
         }
 
         public OverdueBacklog blocking() {
-            return new OverdueBacklog(group, topic, messages, bytes, ageMs, true);
+            return new OverdueBacklog(group, topic, messages, bytes, ageMs, true, session);
         }
 
         /** Returns the reason for rejecting a send to the topic. */
@@ -58,7 +77,7 @@ public final class RetentionRules {
         }
 
         private AffectedMessages affected() {
-            return new AffectedMessages(group, topic, messages, ageMs / 1_000, null, null, bytes);
+            return new AffectedMessages(group, topic, messages, ageMs / 1_000, null, null, bytes, session);
         }
     }
 
@@ -135,7 +154,8 @@ public final class RetentionRules {
                     "run 'tern group reset GROUP --topic TOPIC --to earliest', or 'tern topic purge TOPIC'");
         }
         return SESSIONS.equals(held.group())
-                ? problem.withRemedy("find them with 'tern mqtt sessions', and connect or delete them")
+                ? problem.withRemedy(
+                        "connect the client, or run 'tern mqtt delete-session CLIENT'; 'tern unused' finds other such sessions")
                 : problem;
     }
 
@@ -145,6 +165,9 @@ public final class RetentionRules {
         String size = size(held.bytes()) + " in " + held.messages() + (held.messages() == 1 ? " message" : " messages");
         if (group == null) {
             return "every group has started behind " + size;
+        }
+        if (held.session() != null) {
+            return "the MQTT session '" + held.session() + "' holds back " + size;
         }
         return group.equals(SESSIONS)
                 ? "MQTT sessions have not received " + size

@@ -57,7 +57,7 @@ final class MqttCommands extends HelpOption {
             description = {
                 "Lists sessions by client id.",
                 "With --json it prints a line for each: clientId, user, connected, address, persistent, expiresAt,"
-                        + " subscriptions, queuedMessages, droppedMessages."
+                        + " subscriptions, queuedMessages, droppedMessages, offlineSince."
             },
             footer = "  tern mqtt sessions sensor- --offline")
     int sessions(

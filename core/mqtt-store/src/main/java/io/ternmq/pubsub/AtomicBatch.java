@@ -135,7 +135,9 @@ public final class AtomicBatch {
     public void trimQueue(String name, int topicId, long offset) {
         change(RECORD_BYTES, decision -> {
             Topic topic = decision.state().topics().get(name);
-            if (topic != null && TopicDirectory.id(topic) == topicId) {
+            if (topic != null
+                    && TopicDirectory.id(topic) == topicId
+                    && offset > decision.state().firstOffsets().get(name, 0)) {
                 decision.append(new QueuesTrimmed(name, List.of(new QueuesTrimmed.First(0, offset))));
             }
         });

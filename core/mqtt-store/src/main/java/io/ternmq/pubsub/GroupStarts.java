@@ -1,10 +1,13 @@
 package io.ternmq.pubsub;
 
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.node.Cancellable;
 import io.ternmq.node.ShardHandle;
 import io.ternmq.protocol.limit.RateLimitedLog;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.state.StateKey;
+import io.ternmq.shard.catalog.Deletion;
+import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.state.GroupStartRows;
 import java.util.BitSet;
@@ -71,18 +74,52 @@ public final class GroupStarts {
         batch.ifValue(started, row -> isNew || row == null || row != topicHash, start);
     }
 
+    /** Returns the groups that shared subscriptions have started, except those to which someone has given settings. */
+    public List<String> temporaryGroups() {
+        return GroupStartRows.startedGroups(store.table()).stream()
+                .filter(group -> GroupConfig.of(group).equals(context.catalog().group(group)))
+                .toList();
+    }
+
+    /** Deletes a temporary group in all shards, unless it has got settings or another protocol's consumer. */
+    public void delete(String group, Callback<Boolean> callback) {
+        context.shard()
+                .adminExecutor()
+                .submit(
+                        context.client(),
+                        admin -> {
+                            boolean isDeleted = admin.groups().get(group).members() == 0
+                                    && admin.tombstones()
+                                            .deleteGroupIf(
+                                                    group,
+                                                    decision -> GroupConfig.of(group)
+                                                            .equals(decision.state()
+                                                                    .groups()
+                                                                    .get(group)));
+                            if (isDeleted) {
+                                LOG.info(
+                                        "Deleted the group '{}' and its offsets: no MQTT session has its shared subscription",
+                                        NameEscaping.unescapeGroup(group));
+                            }
+                            return isDeleted;
+                        },
+                        callback);
+    }
+
     /**
      * Returns the shards in which the group's start offsets are not set yet, and begins to set them. The group must
      * not receive from those shards until then.
      */
     public BitSet pendingShards(String group, String topic) {
         BitSet pending = new BitSet();
+        // A shard that has yet to apply the deletion of an earlier group would delete the new offsets with it.
+        boolean isDeleting = store.table().contains(Deletion.Kind.GROUP_WITH_OFFSETS.tombstone(group));
         for (int shard = 1; shard <= links.size(); shard++) {
             StateKey<Long> key = GroupStartRows.position(shard, group);
             Long position = store.table().get(key);
             if (position != null) {
                 pending.set(shard);
-                if (starting.add(key)) {
+                if (!isDeleting && starting.add(key)) {
                     start(shard, key, new StartGroup(group, topic, position));
                 }
             }

@@ -126,6 +126,9 @@ public final class LocalReads {
         return found.isEmpty() ? null : found.get(0);
     }
 
+    /** @param isComplete false if older entries with the key may be missing */
+    public record Positions(LongArrayList found, boolean isComplete) {}
+
     /**
      * Returns the positions at which a queue's entries with the key were first stored, in any order and possibly
      * repeated. The result includes the newest {@code countMax} entries, and in rare cases a record with another key.
@@ -134,11 +137,11 @@ public final class LocalReads {
      * @param fromPosition the lowest position to return
      * @throws RejectedException if the key index or an entry cannot be read
      */
-    public LongArrayList positions(String queue, long key, long fromMs, long fromPosition, int countMax) {
+    public Positions positions(String queue, long key, long fromMs, long fromPosition, int countMax) {
         Topic known = context.catalog().topic(queue);
         LongArrayList positions = new LongArrayList();
         if (known == null) {
-            return positions;
+            return new Positions(positions, true);
         }
         // Compaction re-indexes the entries that it moves, so the key index may return old entries before newer ones.
         boolean hasMoved = hasMoved(known);
@@ -159,7 +162,44 @@ public final class LocalReads {
                 positions.addLong(first);
             }
         }
-        return positions;
+        return new Positions(
+                positions, candidates.size() < candidatesMax || candidates.getLong(candidatesMax - 1) < fromPosition);
+    }
+
+    /** A queue's entry, with the position at which it was first stored. */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+    public record Entry(long position, byte[] body) {}
+
+    /**
+     * Returns null if the entry no longer exists or is corrupt.
+     *
+     * @throws RejectedException if it cannot be read
+     */
+    public @Nullable Entry entry(String queue, long offset) {
+        return message(queue, offset, found -> new Entry(FormerPosition.first(found), found.body()));
+    }
+
+    /** Returns the offset after a queue's last entry. */
+    public long endOffset(String queue) {
+        Topic known = context.catalog().topic(queue);
+        return known == null ? 0 : shard().queues().maxOffset(known.queueNo(0));
+    }
+
+    /** Returns an offset before which all entries of a queue were first stored before the position. */
+    public long offsetBefore(String queue, long position) {
+        Topic known = context.catalog().topic(queue);
+        long low = known == null ? 0 : shard().queues().minOffset(known.queueNo(0));
+        long high = endOffset(queue);
+        while (low < high) {
+            long middle = (low + high) >>> 1;
+            Entry found = entry(queue, middle);
+            if (found != null && found.position < position) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
     }
 
     private boolean hasMoved(Topic queue) {

@@ -6,6 +6,7 @@ import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
 import io.ternmq.shard.retention.HeldTopics;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -18,42 +19,89 @@ import org.jspecify.annotations.Nullable;
  * @param sinceMs no queued message was stored before this time
  * @param names may contain {@link #ALL}. Any name may end with a wildcard
  * @param sinceMsByName narrows {@code sinceMs} for each of the names; null in a row from before version 0.5
+ * @param clientIdByName the session that has waited longest for each of the names; null in a row from before version 0.7
  */
 public record QueuedTopics(
-        long sinceMs, Set<String> names, @Nullable Map<String, Long> sinceMsByName) {
+        long sinceMs,
+        Set<String> names,
+        @Nullable Map<String, Long> sinceMsByName,
+        @Nullable Map<String, String> clientIdByName) {
     public static final String ALL = "*";
-    public static final QueuedTopics NONE = new QueuedTopics(Long.MAX_VALUE, Set.of(), null);
+    public static final QueuedTopics NONE = new QueuedTopics(Long.MAX_VALUE, Set.of(), null, null);
 
     /** Beyond this many names, their common prefixes count as queued, or all topics before that feature. */
     public static final int NAMES_MAX = 256;
 
+    /** The server's compacted topics. A row may give them a later time than its {@code sinceMs}. */
+    public static final Set<String> REPLACED_TOPICS = Set.of(Names.MQTT_RETAINED_TOPIC, Names.MQTT_PAGES_TOPIC);
+
     /** The topics that hold the sessions' references to messages begin with this. */
     private static final String REFERENCES_PREFIX = "TERN_MQTT_";
 
+    /**
+     * A session with queued messages, none of which was stored before {@code sinceMs}.
+     *
+     * @param clientId cut if it is very long; empty if it is not known
+     */
+    public record Holder(String clientId, long sinceMs) {
+        private static final int CODE_POINTS_MAX = 128;
+
+        public Holder {
+            if (clientId.codePointCount(0, clientId.length()) > CODE_POINTS_MAX) {
+                clientId = clientId.substring(0, clientId.offsetByCodePoints(0, CODE_POINTS_MAX - 1)) + "…";
+            }
+        }
+
+        public Holder older(Holder other) {
+            return other.sinceMs < sinceMs ? other : this;
+        }
+
+        public Holder since(long otherMs) {
+            return new Holder(clientId, otherMs);
+        }
+    }
+
     public QueuedTopics {
+        clientIdByName = clientIdByName == null || clientIdByName.isEmpty() ? null : Map.copyOf(clientIdByName);
         sinceMsByName = sinceMsByName == null || sinceMsByName.isEmpty() ? null : Map.copyOf(sinceMsByName);
         boolean isAll = sinceMsByName == null && (names.size() > NAMES_MAX || names.contains(ALL));
         names = isAll ? Set.of(ALL) : Set.copyOf(names);
     }
 
-    /** @param sinceMsByName by a topic's name, or by a prefix with a wildcard */
-    public static QueuedTopics of(Map<String, Long> sinceMsByName) {
-        Map<String, Long> shortened = sinceMsByName;
-        int length =
-                sinceMsByName.keySet().stream().mapToInt(String::length).max().orElse(0);
+    /** @param holders by a topic's name, or by a prefix with a wildcard */
+    public static QueuedTopics of(Map<String, Holder> holders) {
+        Map<String, Holder> shortened = holders;
+        int length = holders.keySet().stream().mapToInt(String::length).max().orElse(0);
         while (shortened.size() > NAMES_MAX) {
             length--;
-            Map<String, Long> shorter = new HashMap<>();
-            for (Map.Entry<String, Long> each : shortened.entrySet()) {
+            Map<String, Holder> shorter = new HashMap<>();
+            for (Map.Entry<String, Holder> each : shortened.entrySet()) {
                 String name = each.getKey();
                 shorter.merge(
-                        name.length() > length ? name.substring(0, length) + ALL : name, each.getValue(), Math::min);
+                        name.length() > length ? name.substring(0, length) + ALL : name,
+                        each.getValue(),
+                        Holder::older);
             }
             shortened = shorter;
         }
-        return shortened.isEmpty()
+        Map<String, Long> times = new HashMap<>();
+        Map<String, String> clientIds = new HashMap<>();
+        shortened.forEach((name, holder) -> {
+            times.put(name, holder.sinceMs);
+            clientIds.put(name, holder.clientId);
+        });
+        return times.isEmpty()
                 ? NONE
-                : new QueuedTopics(Collections.min(shortened.values()), shortened.keySet(), shortened);
+                : new QueuedTopics(Collections.min(times.values()), times.keySet(), times, clientIds);
+    }
+
+    /** Returns the holder of one of the {@link #names}. */
+    public Holder holder(String name) {
+        return new Holder(clientIdByName == null ? "" : clientIdByName.getOrDefault(name, ""), sinceMsAt(name));
+    }
+
+    private long sinceMsAt(String name) {
+        return sinceMsByName == null ? sinceMs : sinceMsByName.getOrDefault(name, sinceMs);
     }
 
     /** Returns whether a name or a prefix with a wildcard includes all that another one does. */
@@ -73,8 +121,7 @@ public record QueuedTopics(
         long earliestMs = Long.MAX_VALUE;
         for (String pattern : names) {
             if (covers(pattern, name) || covers(name, pattern)) {
-                earliestMs = Math.min(
-                        earliestMs, sinceMsByName == null ? sinceMs : sinceMsByName.getOrDefault(pattern, sinceMs));
+                earliestMs = Math.min(earliestMs, sinceMsAt(pattern));
             }
         }
         return earliestMs;
@@ -85,12 +132,27 @@ public record QueuedTopics(
         QueuedTopics queued = HomeRows.queuedTopics(metadata);
         boolean hasSessions = !metadata.ids(StateKind.MQTT_SESSION).isEmpty()
                 || !metadata.ids(StateKind.MQTT_PAGE).isEmpty();
-        return new HeldTopics(queued.sinceMs, queued::heldSinceMs, hasSessions);
+        return new HeldTopics(queued.sinceMs, queued::heldSinceMs, queued::clientIdOf, hasSessions);
+    }
+
+    private @Nullable String clientIdOf(String topic) {
+        return names.stream()
+                .filter(pattern -> isCommon(topic) || covers(pattern, topic))
+                .map(this::holder)
+                .min(Comparator.comparingLong(Holder::sinceMs).thenComparing(Holder::clientId))
+                .map(Holder::clientId)
+                .filter(clientId -> !clientId.isEmpty())
+                .orElse(null);
+    }
+
+    /** Returns whether the topic may have something of any session. */
+    private static boolean isCommon(String topic) {
+        return topic.startsWith(REFERENCES_PREFIX) || topic.equals(Names.DEVICES_TOPIC);
     }
 
     private long heldSinceMs(String topic) {
-        if (topic.startsWith(REFERENCES_PREFIX) || topic.equals(Names.DEVICES_TOPIC)) {
-            return sinceMs;
+        if (isCommon(topic)) {
+            return REPLACED_TOPICS.contains(topic) ? sinceMsAt(topic) : sinceMs;
         }
         return MqttRecords.isForApplications(topic) || names.contains(topic) ? sinceMsOf(topic) : Long.MAX_VALUE;
     }

@@ -222,7 +222,8 @@ class HeldBacklogTest {
     @Test
     void aSessionHoldsWhatTheGroupsOfATopicHaveConsumed() {
         shard.ask(ShardFixture.put("commands", 1, CONSUMED));
-        shard.shard().setHolds(nowMs -> new HeldTopics(Long.MAX_VALUE, topic -> Long.MAX_VALUE, true));
+        shard.shard()
+                .setHolds(nowMs -> new HeldTopics(Long.MAX_VALUE, topic -> Long.MAX_VALUE, topic -> "device", true));
         long sentMs = shard.clock.time();
         fill("commands", 5);
         reset("billing", "commands", 5);
@@ -232,11 +233,12 @@ class HeldBacklogTest {
                 .hasSize(5);
 
         shard.shard()
-                .setHolds(
-                        nowMs -> new HeldTopics(sentMs, topic -> topic.equals("commands") ? 0 : Long.MAX_VALUE, true));
+                .setHolds(nowMs -> new HeldTopics(
+                        sentMs, topic -> topic.equals("commands") ? 0 : Long.MAX_VALUE, topic -> "device", true));
         outliveRetention();
         assertThat(shard.read("commands")).hasSize(5);
         assertThat(shard.shard().overdue()).extracting(OverdueBacklog::group).containsExactly(RetentionRules.SESSIONS);
+        assertThat(shard.shard().overdue()).extracting(OverdueBacklog::session).containsExactly("device");
     }
 
     @ParameterizedTest

@@ -165,7 +165,8 @@ class TopicRetentionTest {
         shard.topic("commands", 1);
         shard.topic("plain", 1);
         shard.shard()
-                .setHolds(nowMs -> new HeldTopics(0, topic -> topic.equals("commands") ? 0 : Long.MAX_VALUE, true));
+                .setHolds(nowMs -> new HeldTopics(
+                        0, topic -> topic.equals("commands") ? 0 : Long.MAX_VALUE, topic -> "device", true));
         fill("commands", 3);
 
         for (int i = 0; i < 6; i++) {

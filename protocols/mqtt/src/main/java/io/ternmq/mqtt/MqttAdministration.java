@@ -15,6 +15,7 @@ import io.ternmq.protocol.mqtt.TopicName;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -92,6 +93,12 @@ final class MqttAdministration implements ShardMqtt.Running {
     public void deleteSession(String clientId) {
         boolean _ = this.<Boolean>step((state, result) ->
                 state.deleteSession(clientId, () -> server.get().sessionDeleted(clientId), result));
+    }
+
+    @Override
+    public boolean deleteUnusedSession(String clientId, Instant offlineSince) {
+        return this.<Boolean>step((state, result) -> state.deleteUnusedSession(
+                clientId, offlineSince.toEpochMilli(), () -> server.get().sessionDeleted(clientId), result));
     }
 
     @Override

@@ -210,6 +210,8 @@ public final class EngineSettings {
         boolean isDefault = configured.allowsFallback() && configured.ports().equals(List.of(MQTT_PORT));
         boolean hasCertificate = !config.get(ServerSetting.TLS_CERTIFICATE).isEmpty();
         SessionLimits limits = SessionLimits.DEFAULT;
+        long expiryMsMax = config.get(ServerSetting.MQTT_SESSION_EXPIRY_MAX);
+        int messagesMax = config.get(ServerSetting.MQTT_SESSION_MESSAGES_MAX);
         return new MqttSettings(
                 listenHost(config),
                 isDefault && hasCertificate ? List.of(MQTT_PORT, MQTT_TLS_PORT) : configured.ports(),
@@ -217,8 +219,8 @@ public final class EngineSettings {
                 tls.withClientAuth(config.get(ServerSetting.TLS_MQTT_CLIENT_AUTH)),
                 mqttConnections(config),
                 new SessionLimits(
-                        TimeUnit.MILLISECONDS.toSeconds(config.get(ServerSetting.MQTT_SESSION_EXPIRY_MAX)),
-                        config.get(ServerSetting.MQTT_SESSION_MESSAGES_MAX),
+                        expiryMsMax == 0 ? SessionLimits.NEVER : TimeUnit.MILLISECONDS.toSeconds(expiryMsMax),
+                        messagesMax == 0 ? SessionLimits.UNLIMITED : messagesMax,
                         config.get(ServerSetting.MQTT_SUBSCRIPTIONS_MAX),
                         config.get(ServerSetting.MQTT_FILTERS_LENGTH_MAX),
                         config.get(ServerSetting.MQTT_SESSIONS_MAX),

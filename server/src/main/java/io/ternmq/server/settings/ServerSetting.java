@@ -474,15 +474,16 @@ public final class ServerSetting {
 
     public static final Setting<Long> MQTT_SESSION_EXPIRY_MAX = define(
             "mqtt.session-expiry-max",
-            Quantity.time(SECOND_MS, 365 * DAY_MS),
-            "7d",
-            "Maximum time that a persistent MQTT session is kept while its client is offline.");
+            Quantity.time(SECOND_MS, 365 * DAY_MS).orZeroFor("no limit"),
+            "0",
+            "Maximum time that a persistent MQTT session is kept while its client is offline. It applies from a "
+                    + "client's next connection.");
 
     public static final Setting<Integer> MQTT_SESSION_MESSAGES_MAX = define(
             "mqtt.session-messages-max",
-            WholeNumber.of(1, 1_000_000_000),
-            "100000",
-            "Maximum number of messages queued for an offline MQTT client; beyond it, the oldest are " + "dropped.");
+            WholeNumber.of(1, 1_000_000_000).orZeroFor("no limit"),
+            "0",
+            "Maximum number of messages queued for a persistent MQTT session; beyond it, the oldest are dropped.");
 
     public static final Setting<Integer> MQTT_SESSIONS_MAX = define(
             "mqtt.sessions-max",

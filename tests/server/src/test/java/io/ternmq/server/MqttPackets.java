@@ -14,12 +14,12 @@ import java.nio.charset.StandardCharsets;
 /** A connection that sends any MQTT packet at any time, as no client library would. */
 public final class MqttPackets implements AutoCloseable {
     public static final int CONNECT = 0x10;
-    static final int CONNACK = 0x20;
-    static final int PUBLISH = 0x30;
+    public static final int CONNACK = 0x20;
+    public static final int PUBLISH = 0x30;
     static final int PUBACK = 0x40;
     static final int PUBREC = 0x50;
-    static final int SUBSCRIBE = 0x82;
-    static final int SUBACK = 0x90;
+    public static final int SUBSCRIBE = 0x82;
+    public static final int SUBACK = 0x90;
 
     private final Socket socket;
     private final DataInputStream answers;

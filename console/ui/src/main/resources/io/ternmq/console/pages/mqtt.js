@@ -64,7 +64,7 @@ function sessions(list) {
       { title: t('Subscriptions'), num: true, cell: (session) => link(number(session.subscriptions), to(['mqtt'], { tab: 'subscriptions', client: session.clientId })) },
       { title: t('Queued'), num: true, cell: (session) => number(session.queuedMessages) },
       { title: t('Dropped'), num: true, cell: (session) => number(session.droppedMessages) },
-      { title: t('Expires at'), class: 'keep', cell: (session) => (session.persistent ? clock(session.expiresAt) : t('on disconnect')) },
+      { title: t('Expires at'), class: 'keep', cell: (session) => (session.persistent ? (session.connected || session.expiresAt ? clock(session.expiresAt) : t('never')) : t('on disconnect')) },
       ...deleteColumn(remove),
     ], list, { key: (session) => session.clientId, foot: pager(list), none: empty(t('No sessions')) })),
   ];

@@ -11,6 +11,6 @@ public final class QueuedTopicsText implements LegacyText<QueuedTopics> {
     @Override
     public QueuedTopics parse(List<String> names, String text) {
         List<String> words = List.of(text.split(" ", -1));
-        return new QueuedTopics(Long.parseLong(words.get(0)), Set.copyOf(words.subList(1, words.size())), null);
+        return new QueuedTopics(Long.parseLong(words.get(0)), Set.copyOf(words.subList(1, words.size())), null, null);
     }
 }

@@ -247,9 +247,12 @@ final class Survey {
             long storedMs = queue.firstStoredMs(source);
             long ageMs = storedMs == AgeSearch.UNKNOWN ? 0 : rules.ageMs().applyAsLong(storedMs);
             String name = topic.topic().name();
+            String session = RetentionRules.SESSIONS.equals(holder)
+                    ? rules.held().clientIdOfTopic().apply(name)
+                    : null;
             overdue.merge(
                     name,
-                    new OverdueBacklog(holder, name, count, queue.averageBytes(count), ageMs, false),
+                    new OverdueBacklog(holder, name, count, queue.averageBytes(count), ageMs, false, session),
                     OverdueBacklog::plus);
         }
     }

@@ -2,7 +2,9 @@ package io.ternmq.shard.state;
 
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
+import io.ternmq.protocol.state.StateTable;
 import io.ternmq.protocol.state.StateType;
+import java.util.List;
 
 /** The rows of the metadata shard that record where the group of a shared subscription starts. */
 public final class GroupStartRows {
@@ -22,5 +24,10 @@ public final class GroupStartRows {
      */
     public static StateKey<Long> started(String group) {
         return position(0, group);
+    }
+
+    /** Returns the groups that have the row {@link #started}. */
+    public static List<String> startedGroups(StateTable table) {
+        return table.keys(TYPE, "0").stream().map(key -> key.name(1)).toList();
     }
 }

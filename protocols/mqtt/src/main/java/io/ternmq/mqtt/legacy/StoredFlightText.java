@@ -21,7 +21,7 @@ public final class StoredFlightText implements TextForm<StoredFlight> {
             throw new IllegalArgumentException("flight: '" + text + "' (expected: four fields)");
         }
         return new StoredFlight(
-                Long.parseLong(fields[0]), Long.parseLong(fields[1]), numbers(fields[2]), numbers(fields[3]));
+                Long.parseLong(fields[0]), Long.parseLong(fields[1]), numbers(fields[2]), numbers(fields[3]), 0);
     }
 
     private static String list(List<Long> numbers) {

@@ -23,6 +23,7 @@ public final class ApplicationMessage implements TailedMessage {
     private final byte[] payload;
     private final long location;
     private final long queueOffset;
+    private final long storedMs;
     private final long expiresMs;
 
     ApplicationMessage(MessageRecord record, long location, MessageEnvelope envelope, PubSub pubSub) {
@@ -32,6 +33,7 @@ public final class ApplicationMessage implements TailedMessage {
                 : BodyDecompression.decompress(record.sysFlag(), record.body(), MessageRecordLayout.BODY_BYTES_MAX);
         this.location = location;
         this.queueOffset = record.queueOffset();
+        this.storedMs = record.storeTimestamp();
         this.expiresMs = envelope.expiryS == PublishProperties.ABSENT
                 ? Long.MAX_VALUE
                 : pubSub.expiresMs(record.storeTimestamp(), record.storeTimestamp() + SECOND_MS * envelope.expiryS);
@@ -114,6 +116,10 @@ public final class ApplicationMessage implements TailedMessage {
     @Override
     public long queueOffset() {
         return queueOffset;
+    }
+
+    public long storedMs() {
+        return storedMs;
     }
 
     /** Returns the seconds until expiry, at least 0, or {@link Long#MAX_VALUE} if it never expires. */

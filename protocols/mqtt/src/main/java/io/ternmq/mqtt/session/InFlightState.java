@@ -50,8 +50,8 @@ record InFlightState(long low, long sentTo, SortedSet<Long> done, SortedSet<Long
         return (long) OFFSET_HEAP_BYTES * size();
     }
 
-    StoredFlight stored() {
-        return new StoredFlight(low, sentTo, List.copyOf(done), List.copyOf(received));
+    StoredFlight stored(long waitingSinceMs) {
+        return new StoredFlight(low, sentTo, List.copyOf(done), List.copyOf(received), waitingSinceMs);
     }
 
     boolean isDone(long offset) {

@@ -173,6 +173,16 @@ public final class MqttSession {
         return expiresMs;
     }
 
+    /** Returns {@link Long#MAX_VALUE} while the client is connected or connecting. */
+    long offlineSinceMs() {
+        return outbox == null && pendingConnects == 0 ? offlineSinceMs(expiresMs, expiryS) : Long.MAX_VALUE;
+    }
+
+    /** The expiry interval begins when a connection ends, or at the first start after a crash. */
+    static long offlineSinceMs(long expiresMs, long expiryS) {
+        return expiresMs - SECOND_MS * expiryS;
+    }
+
     public long expiryS() {
         return expiryS;
     }

@@ -109,8 +109,8 @@ public final class MqttSessionStore {
         }
     }
 
-    void putFlight(AtomicBatch batch, String clientId, InFlightState flight, long expiresMs) {
-        batch.put(FLIGHT.key(clientId), flight.stored());
+    void putFlight(AtomicBatch batch, String clientId, InFlightState flight, long waitingSinceMs, long expiresMs) {
+        batch.put(FLIGHT.key(clientId), flight.stored(waitingSinceMs));
         if (flight.sentTo() == InFlightState.ANY) {
             batch.remove(EXPIRES.key(clientId));
         } else {
@@ -131,6 +131,12 @@ public final class MqttSessionStore {
     InFlightState flight(String clientId) {
         StoredFlight stored = state.table().get(FLIGHT.key(clientId));
         return stored == null ? InFlightState.initial() : InFlightState.of(stored);
+    }
+
+    /** Returns 0 if it is not stored. */
+    long waitingSinceMs(String clientId) {
+        StoredFlight stored = state.table().get(FLIGHT.key(clientId));
+        return stored == null ? 0 : stored.waitingSinceMs();
     }
 
     long droppedCount(String clientId) {

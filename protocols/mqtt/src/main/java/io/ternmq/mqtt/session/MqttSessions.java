@@ -73,6 +73,7 @@ public final class MqttSessions {
     private final ParkedSessions parked;
     private final SessionParking parking;
     private final QueueRetention retention;
+    private final AbandonedShares abandoned;
     private final Owners sessionOwners = new Owners();
     private final Owners retainedOwners = new Owners();
     private final Charge persistentCharge;
@@ -117,7 +118,8 @@ public final class MqttSessions {
                 new TailDecoder(pubSub), new SubscriptionRouter(context, subscriptions, this::parked, retainRequests));
         this.parked = new ParkedSessions(context, tailers, onDisk);
         this.parking = new SessionParking(context, this, parked);
-        this.retention = new QueueRetention(pubSub, parked);
+        this.retention = new QueueRetention(pubSub, limits, parked);
+        this.abandoned = new AbandonedShares(context, subscriptions);
         rows.forEach(this::restore);
         parked.restore(onDisk);
         receipts.load(new HomeRows(0, pubSub.state().table()), sessions.values());
@@ -135,6 +137,7 @@ public final class MqttSessions {
                 row,
                 progress,
                 pubSub.state().endOffset(row.queue()),
+                rows.waitingSinceMs(clientId),
                 // The time of the disconnect is not stored, so every stored session counts as restored.
                 pubSub.expiresMs(0, rows.expiresMs(clientId, row, progress, pubSub.nowMs())),
                 true);
@@ -146,9 +149,15 @@ public final class MqttSessions {
      * @param isRestored true at startup, when tailing resumes at the stored offsets
      */
     MqttSession register(
-            String clientId, StoredSession row, InFlightState progress, long end, long expiresMs, boolean isRestored) {
+            String clientId,
+            StoredSession row,
+            InFlightState progress,
+            long end,
+            long waitingSinceMs,
+            long expiresMs,
+            boolean isRestored) {
         MqttSession session = registerPersistent(clientId, row.user(), row.expiryS(), row.queue(), progress, end);
-        Objects.requireNonNull(session.queue()).restore();
+        Objects.requireNonNull(session.queue()).restore(waitingSinceMs);
         for (SubscriptionOptions options : row.subscriptions()) {
             Subscriber subscriber = new Subscriber(session, options);
             session.subscribers().put(options.filter(), subscriber);
@@ -411,6 +420,7 @@ public final class MqttSessions {
         subscriptions.remove(subscriber);
         if (subscriber.isShared()) {
             subscriber.session().leaveShared(subscriber.options().filter());
+            abandoned.onUsed(subscriber.options().filter());
         } else {
 
             tailers.removeFilter(subscriber.filter(), subscriber.session().isPersistent());
@@ -521,6 +531,7 @@ public final class MqttSessions {
                 persistentCount + parked.count(),
                 retained.index().count());
         retention.sweep(sessions.values(), nowMs);
+        abandoned.sweep(nowMs);
         tailers.checkpoint();
         retained.sweep();
         retainRequests.sweep(tailers);
@@ -550,6 +561,10 @@ public final class MqttSessions {
 
     Subscriptions subscriptions() {
         return subscriptions;
+    }
+
+    AbandonedShares abandoned() {
+        return abandoned;
     }
 
     SessionParking parking() {

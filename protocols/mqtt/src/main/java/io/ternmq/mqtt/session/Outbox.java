@@ -22,10 +22,6 @@ import org.jspecify.annotations.Nullable;
  * lives as long as its connection. Event loop only.
  */
 final class Outbox implements ApplicationMessageCache.Loader {
-    /**
-     * The maximum number of in-memory messages queued per client, unless {@link SessionLimits#messagesMax} is higher.
-     */
-    private static final int WAITING_MAX = 100_000;
 
     private static final int PACKET_ID_MAX = 65_535;
     private static final int LOAD_BATCH_SIZE = 32;
@@ -142,8 +138,7 @@ final class Outbox implements ApplicationMessageCache.Loader {
             reportDropped(1, DroppedMessages.Cause.SLOW);
             return false;
         }
-        long countMax = Math.max(WAITING_MAX, context.limits().messagesMax());
-        if (waiting.size() >= countMax) {
+        if (waiting.size() >= context.limits().waitingMax()) {
             reportDropped(1, DroppedMessages.Cause.OVERFLOW);
             return false;
         }

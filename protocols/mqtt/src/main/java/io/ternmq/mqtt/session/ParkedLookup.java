@@ -12,8 +12,6 @@ import java.util.Map;
  * lookup. Blocks, so it must run on a reader thread.
  */
 final class ParkedLookup {
-    /** Bounds the memory of one lookup, however high {@link SessionLimits#messagesMax} is. */
-    private static final int POSITIONS_MAX = 1_000_000;
 
     private static final int CACHED_POSITIONS_MAX = 200_000;
 
@@ -24,21 +22,26 @@ final class ParkedLookup {
     private static final long TIME_MARGIN_MS = 60_000;
 
     private final LocalReads reads;
+    /** Bounds the memory of one lookup, however high {@link SessionLimits#messagesMax} is. */
+    private final int positionsMax;
+
     private final int countMax;
     private final long fromMs;
     private final long lowestPosition;
     private final Map<Long, long[]> byKey = new HashMap<>();
     private long cachedCount;
+    private boolean isComplete = true;
 
     /**
-     * @param parkedMs the earliest time at which one of the sessions was moved to disk
+     * @param sinceMs no later than any of the sessions was moved to disk
      * @param lowestPosition the lowest position from which a reference is needed
      */
-    ParkedLookup(LocalReads reads, SessionLimits limits, long parkedMs, long lowestPosition) {
+    ParkedLookup(LocalReads reads, SessionLimits limits, long sinceMs, long lowestPosition) {
         this.reads = reads;
+        this.positionsMax = Math.clamp(limits.memoryBytesMax() / Long.BYTES, 1, Integer.MAX_VALUE - 1);
         // One more than the limit, so that the resumed queue reports an overflow.
-        this.countMax = (int) Math.min(POSITIONS_MAX, limits.messagesMax()) + 1;
-        this.fromMs = parkedMs - TIME_MARGIN_MS;
+        this.countMax = (int) Math.min(positionsMax, limits.messagesMax()) + 1;
+        this.fromMs = sinceMs - TIME_MARGIN_MS;
         this.lowestPosition = lowestPosition;
     }
 
@@ -47,7 +50,7 @@ final class ParkedLookup {
         ParkedLookup lookup = new ParkedLookup(
                 reads,
                 limits,
-                sessions.stream().mapToLong(ParkedSession::parkedMs).min().orElseThrow(),
+                sessions.stream().mapToLong(ParkedSession::sinceMs).min().orElseThrow(),
                 sessions.stream().mapToLong(ParkedSession::position).min().orElseThrow());
         return sessions.stream()
                 .mapToInt(session -> lookup.positions(session, session.position()).length)
@@ -59,17 +62,26 @@ final class ParkedLookup {
         long[] own = {};
         for (String filter : session.queueingFilters()) {
             long[] all = merge(own, find(FilterSketch.key(filter), countMax), fromPosition);
+            isComplete &= all.length <= positionsMax;
             own = all.length > countMax ? Arrays.copyOfRange(all, all.length - countMax, all.length) : all;
         }
         // References under ANY_KEY may all be for other sessions, so they do not count toward this session's limit.
-        return merge(own, find(ParkedReference.ANY_KEY, POSITIONS_MAX), fromPosition);
+        return merge(own, find(ParkedReference.ANY_KEY, positionsMax), fromPosition);
+    }
+
+    /** Returns false if {@link #positions} may have left out references that no limit drops. */
+    boolean isComplete() {
+        return isComplete;
     }
 
     private long[] find(long key, int foundMax) {
         long[] found = byKey.get(key);
         if (found == null) {
-            found = reads.positions(ParkedReference.TOPIC, key, fromMs, lowestPosition, foundMax)
-                    .toLongArray();
+            LocalReads.Positions positions =
+                    reads.positions(ParkedReference.TOPIC, key, fromMs, lowestPosition, foundMax);
+            found = positions.found().toLongArray();
+            boolean exceedsLimit = foundMax < positionsMax && found.length >= foundMax;
+            isComplete &= positions.isComplete() || exceedsLimit;
             Arrays.sort(found);
             if (cachedCount + found.length <= CACHED_POSITIONS_MAX) {
                 cachedCount += found.length;

@@ -6,16 +6,24 @@ import io.ternmq.pubsub.PubSub;
 import java.util.List;
 
 /**
- * An offline session that is only on disk. Stored as the line {@code POSITION PARKED_MS EXPIRES_MS ENTRY,… FLIGHT},
+ * An offline session that is only on disk. Stored as the line {@code POSITION SINCE_MS EXPIRES_MS ENTRY,… FLIGHT},
  * followed by the text of its row.
  *
  * @param position the log position from which {@link ParkedReference}s apply to the session
- * @param parkedMs the time of that position
+ * @param sinceMs no later than the time of that position
+ * @param coversEntries whether no entry is older than {@code sinceMs} either. Stored as that number's plus sign, which
+ *     version 0.6 ignores
  * @param entries the entries of its queue, in Base64; on resumption they are written to a new queue from offset 0
  * @param flight the client's progress in these entries
  */
 record ParkedSession(
-        long position, long parkedMs, long expiresMs, List<String> entries, InFlightState flight, StoredSession row) {
+        long position,
+        long sinceMs,
+        boolean coversEntries,
+        long expiresMs,
+        List<String> entries,
+        InFlightState flight,
+        StoredSession row) {
     private static final int FIELDS = 5;
 
     static ParkedSession parse(String text) {
@@ -24,6 +32,7 @@ record ParkedSession(
         return new ParkedSession(
                 Long.parseLong(fields[0]),
                 Long.parseLong(fields[1]),
+                fields[1].startsWith("+"),
                 Long.parseLong(fields[2]),
                 fields[3].isEmpty() ? List.of() : List.of(fields[3].split(",", -1)),
                 InFlightState.of(new StoredFlightText().parse(List.of(), fields[4])),
@@ -31,17 +40,17 @@ record ParkedSession(
     }
 
     String text() {
-        return position + " " + parkedMs + " " + expiresMs + " " + String.join(",", entries) + " "
-                + new StoredFlightText().format(flight.stored()) + "\n" + new SessionText().format(row);
+        return position + (coversEntries ? " +" : " ") + sinceMs + " " + expiresMs + " " + String.join(",", entries)
+                + " " + new StoredFlightText().format(flight.stored(0)) + "\n" + new SessionText().format(row);
     }
 
     /** Returns a copy that suffices to look up the session's references. */
     ParkedSession withoutQueue() {
-        return new ParkedSession(position, parkedMs, expiresMs, List.of(), InFlightState.initial(), row);
+        return new ParkedSession(position, sinceMs, coversEntries, expiresMs, List.of(), InFlightState.initial(), row);
     }
 
     ParkedSession with(List<String> newEntries) {
-        return new ParkedSession(position, parkedMs, expiresMs, newEntries, flight, row);
+        return new ParkedSession(position, sinceMs, coversEntries, expiresMs, newEntries, flight, row);
     }
 
     List<String> filters() {
@@ -58,6 +67,11 @@ record ParkedSession(
 
     /** Returns when the session expires, which is later than {@link #expiresMs} during the hold after a restore. */
     long heldExpiresMs(PubSub pubSub) {
-        return pubSub.expiresMs(parkedMs, expiresMs);
+        return pubSub.expiresMs(sinceMs, expiresMs);
+    }
+
+    /** Returns a time before which none of its messages was queued. Thread-safe. */
+    long waitingSinceMs(PubSub pubSub) {
+        return coversEntries || entries.isEmpty() ? sinceMs : Math.min(sinceMs, QueueRetention.restoredSinceMs(pubSub));
     }
 }

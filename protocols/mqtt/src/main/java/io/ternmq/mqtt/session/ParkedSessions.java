@@ -16,6 +16,7 @@ import io.ternmq.pubsub.AtomicBatch;
 import io.ternmq.pubsub.LogTailers;
 import io.ternmq.pubsub.LoggingCallback;
 import io.ternmq.pubsub.PagedMap;
+import io.ternmq.pubsub.QueuedTopics;
 import io.ternmq.pubsub.StateStore;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,7 +47,7 @@ final class ParkedSessions {
     private static final int VOID_COUNT_MAX = 2_000;
     private static final int PAGES_PER_STEP = 16;
 
-    /** The minimum interval between scans for expired sessions. It grows by this much per 1,000 pages on disk. */
+    /** The minimum interval between scans of the sessions. It grows by this much per 1,000 pages on disk. */
     private static final long SCAN_INTERVAL_MS = 60_000;
 
     private final SessionContext context;
@@ -78,8 +79,12 @@ final class ParkedSessions {
     private boolean isIncomplete;
 
     private boolean isRewriting;
+    /** Whether a session has left since the last scan began, so that {@link #subscriptions} may hold too much. */
+    private boolean hasLeavers;
+
     private long firstExpiryMs;
     private long nextScanMs;
+    private boolean isScanUrgent;
     private WaitingSubscriptions subscriptions;
 
     /** Rebuilt with {@link #nextSketch}, so that sessions that have ended hold nothing. */
@@ -132,7 +137,8 @@ final class ParkedSessions {
     }
 
     /** Registers the session's filters, so that references to matching messages are stored from now on. */
-    private void watch(ParkedSession session) {
+    private void watch(String clientId, ParkedSession session) {
+        QueuedTopics.Holder holder = holder(clientId, session);
         for (String text : session.queueingFilters()) {
             TopicFilter filter = TopicFilter.of(text);
             sketch.add(filter);
@@ -140,13 +146,17 @@ final class ParkedSessions {
                 nextSketch.add(filter);
             }
             tailers.keepFilter(filter);
-            subscriptions.add(session.row().user(), filter, session.parkedMs());
+            subscriptions.add(session.row().user(), filter, holder);
             if (nextSubscriptions != null) {
-                nextSubscriptions.add(session.row().user(), filter, session.parkedMs());
+                nextSubscriptions.add(session.row().user(), filter, holder);
             }
         }
         firstExpiryMs = Math.min(firstExpiryMs, session.expiresMs());
         charge();
+    }
+
+    private QueuedTopics.Holder holder(String clientId, ParkedSession session) {
+        return new QueuedTopics.Holder(clientId, session.waitingSinceMs(context.pubSub()));
     }
 
     private void charge() {
@@ -255,6 +265,7 @@ final class ParkedSessions {
         batch.putForClient(UNPARKED.key(clientId), true);
         state.store(batch, callback.after(stored -> {
             voided.add(clientId);
+            hasLeavers = true;
             subscriptionCount -= session.row().subscriptions().size();
             callback.onSuccess(true);
         }));
@@ -304,7 +315,7 @@ final class ParkedSessions {
             busy.add(clientId);
             reserved.add(clientId);
             use();
-            watch(session);
+            watch(clientId, session);
             return true;
         }
 
@@ -366,10 +377,19 @@ final class ParkedSessions {
         changes.store(isStored -> next.accept(isStored && !changes.clientIds.isEmpty()));
     }
 
-    /** Begins a search for expired sessions if one is due. Call once per second. */
+    /** Ends the holds of removed sessions without the usual delay, because they may block a topic. */
+    void scanSoon() {
+        isScanUrgent = hasLeavers;
+    }
+
+    /** Begins a search for expired sessions and ended holds if one is due. Call once per second. */
     void sweep() {
         pages.releaseAbandoned();
-        if (nextSketch == null && !isRewriting && context.pubSub().nowMs() >= Math.max(firstExpiryMs, nextScanMs)) {
+        long nowMs = context.pubSub().nowMs();
+        boolean isDue = isScanUrgent || (nowMs >= nextScanMs && (hasLeavers || nowMs >= firstExpiryMs));
+        if (isDue && nextSketch == null && !isRewriting) {
+            hasLeavers = false;
+            isScanUrgent = false;
             nextSketch = new FilterSketch();
             nextSubscriptions = new WaitingSubscriptions();
             firstExpiryMs = Long.MAX_VALUE;
@@ -405,7 +425,7 @@ final class ParkedSessions {
                         for (String text : session.queueingFilters()) {
                             TopicFilter filter = TopicFilter.of(text);
                             rebuilt.add(filter);
-                            remaining.add(session.row().user(), filter, session.parkedMs());
+                            remaining.add(session.row().user(), filter, holder(clientId, session));
                         }
                         firstExpiryMs = Math.min(firstExpiryMs, expiresMs);
                     }

@@ -6,6 +6,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.pubsub.LogTailers;
 import io.ternmq.pubsub.PagedMap;
 import io.ternmq.pubsub.PubSub;
+import io.ternmq.pubsub.QueuedTopics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -41,18 +42,19 @@ public final class ParkedSummary {
                         replaced.add(clientId);
                     }
                     if (!voided.contains(clientId)) {
-                        add(ParkedSession.parse(text));
+                        add(clientId, ParkedSession.parse(text), pubSub);
                     }
                 },
                 rejection -> unreadable = rejection);
     }
 
-    private void add(ParkedSession session) {
+    private void add(String clientId, ParkedSession session, PubSub pubSub) {
         for (String text : session.queueingFilters()) {
             TopicFilter filter = TopicFilter.of(text);
             sketch.add(filter);
             filters.add(filter);
-            subscriptions.add(session.row().user(), filter, session.parkedMs());
+            subscriptions.add(
+                    session.row().user(), filter, new QueuedTopics.Holder(clientId, session.waitingSinceMs(pubSub)));
         }
         firstExpiryMs = Math.min(firstExpiryMs, session.expiresMs());
         subscriptionCount += session.row().subscriptions().size();

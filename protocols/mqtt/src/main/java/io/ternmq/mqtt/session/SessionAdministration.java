@@ -50,6 +50,7 @@ public final class SessionAdministration {
         listing.sessions(
                 query.prefix(),
                 session -> (query.user().isEmpty() || query.user().equals(Principal.nameOf(session.owner())))
+                        && (query.offlineMs() == 0 || session.offlineSinceMs() <= pubSub.nowMs() - query.offlineMs())
                         && (query.connected() == null || query.connected() == (session.connection() != null)),
                 page,
                 callback.after(found -> view(found, callback)));
@@ -71,13 +72,16 @@ public final class SessionAdministration {
                 connection != null,
                 connection == null ? null : connection.remoteAddress(),
                 session.isPersistent(),
-                connection == null ? Instant.ofEpochMilli(session.expiresMs()) : null,
+                connection == null && session.expiryS() != SessionLimits.NEVER
+                        ? Instant.ofEpochMilli(session.expiresMs())
+                        : null,
                 session.subscribers().size(),
                 queue == null
                         ? 0
                         : Math.min(
                                 sessions.context().limits().messagesMax(), queue.unacknowledgedCount() + parkedCount),
-                session.droppedCount());
+                session.droppedCount(),
+                session.offlineSinceMs() == Long.MAX_VALUE ? null : Instant.ofEpochMilli(session.offlineSinceMs()));
     }
 
     private MqttSession require(String clientId) {
@@ -98,10 +102,26 @@ public final class SessionAdministration {
         });
     }
 
+    /** @param started runs if the session is unused, once its deletion has begun */
+    public void deleteUnusedSession(
+            String clientId, long offlineSinceMs, Runnable started, Callback<Boolean> callback) {
+        listing.load(clientId, callback, () -> {
+            // Unless the session is busy, its deletion begins in this task, before any CONNECT.
+            MqttSession session = sessions.parked().isBusy(clientId) ? null : listing.find(clientId);
+            if (session == null || session.offlineSinceMs() > offlineSinceMs) {
+                callback.onSuccess(false);
+            } else {
+                delete(clientId, callback);
+                started.run();
+            }
+        });
+    }
+
     private void delete(String clientId, Callback<Boolean> callback) {
         sessions.parking().unpark(clientId, () -> true, parked -> false, callback.after(unparked -> {
             MqttSession resident = sessions.resident(clientId);
             if (resident == null) {
+                sessions.parked().scanSoon();
                 callback.onSuccess(true);
             } else {
                 sessions.delete(resident, callback);

@@ -24,7 +24,9 @@ final class SessionGauges {
         set(
                 LimitKind.MQTT_SUBSCRIPTIONS,
                 largest(inMemory, session -> session.subscribers().size(), sizes.subscriptionsMax()));
-        set(LimitKind.MQTT_SESSION_MESSAGES, largest(inMemory, SessionGauges::backlog, sizes.messagesMax()));
+        if (sizes.messagesMax() != SessionLimits.UNLIMITED) {
+            set(LimitKind.MQTT_SESSION_MESSAGES, largest(inMemory, SessionGauges::backlog, sizes.messagesMax()));
+        }
     }
 
     private void set(LimitKind limit, Use use) {

@@ -62,7 +62,7 @@ final class SessionListing {
                 row.queue(),
                 parked.flight(),
                 parked.entries().size());
-        queue.restore();
+        queue.restore(0);
         MqttSession copy = new MqttSession(sessions.context(), clientId, row.user(), row.expiryS(), queue);
         row.subscriptions().forEach(options -> copy.subscribers().put(options.filter(), new Subscriber(copy, options)));
         copy.expireAt(parked.expiresMs());

@@ -288,7 +288,8 @@ final class SessionParking {
             StoredSession row = session.row(session.expiryS());
             var stored = new ParkedSession(
                     state.endPosition(),
-                    context.pubSub().nowMs(),
+                    queue.waitingSinceMs(context.pubSub().nowMs()),
+                    true,
                     session.expiresMs(),
                     List.of(),
                     flight.fromZero(),

@@ -35,6 +35,9 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
     /** The out-of-order acknowledgements that a session may track while the memory budget is exhausted. */
     private static final int TRACKED_MAX_WHILE_FULL = 32;
 
+    /** Fewer acknowledged entries are not worth a record that deletes them. */
+    private static final int RELEASED_COUNT_MIN = 32;
+
     static final long RETRY_MS = 500;
 
     private final SessionContext context;
@@ -70,11 +73,15 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
     private boolean isStoring;
     private boolean isEnded;
     private boolean isFrozen;
+    private boolean releasesAcknowledged;
     private long expiresMs;
     private long droppedCount;
 
     /** No unacknowledged message was queued before this time. */
     private long waitingSinceMs;
+
+    /** Whether {@link #waitingSinceMs} comes from before the queue was loaded, and so may be far too early. */
+    private boolean isWaitEstimated;
 
     /** The messages from this offset on were queued after {@link #markMs}. */
     private long markOffset;
@@ -113,10 +120,15 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
                 end - flight.low() - flight.done().size());
     }
 
-    /** Loads what else is stored about an existing session. */
-    void restore() {
+    /**
+     * Loads what else is stored about an existing session.
+     *
+     * @param storedSinceMs no unacknowledged message is older; 0 if that is not known
+     */
+    void restore(long storedSinceMs) {
         droppedCount = context.store().droppedCount(clientId);
-        waitingSinceMs = QueueRetention.restoredSinceMs(context.pubSub());
+        waitingSinceMs = Math.max(storedSinceMs, QueueRetention.restoredSinceMs(context.pubSub()));
+        isWaitEstimated = true;
     }
 
     long droppedCount() {
@@ -170,8 +182,40 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
             waitingSinceMs = backlog() <= 0 ? nowMs : markMs;
             markOffset = end;
             markMs = nowMs;
+            isWaitEstimated = false;
         }
         return waitingSinceMs;
+    }
+
+    boolean isWaitEstimated() {
+        return isWaitEstimated;
+    }
+
+    /** Call with each queued message. It may be much older than its entry, after an outage or a long transaction. */
+    void holdFrom(long storedMs) {
+        long coveredMs = storedMs + QueueRetention.MARGIN_MS / 2;
+        markMs = Math.min(markMs, coveredMs);
+        if (coveredMs < waitingSinceMs) {
+            waitingSinceMs = coveredMs;
+            isWaitEstimated = false;
+            isDirty = true;
+        }
+    }
+
+    /** Has the acknowledged entries deleted, which retention keeps as long as any session's oldest message. */
+    void releaseAcknowledged() {
+        if (flight.low() >= RELEASED_COUNT_MIN && flight.low() - beginOffset() >= RELEASED_COUNT_MIN) {
+            releasesAcknowledged = true;
+            isDirty = true;
+        }
+    }
+
+    private long beginOffset() {
+        try {
+            return context.pubSub().state().beginOffset(topic);
+        } catch (RejectedException unavailable) {
+            return flight.low();
+        }
     }
 
     String topic() {
@@ -228,7 +272,7 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
      */
     void connecting(AtomicBatch batch) {
         isSending = true;
-        context.store().putFlight(batch, clientId, stateToPersist(), expiresMs);
+        context.store().putFlight(batch, clientId, stateToPersist(), waitingSinceMs, expiresMs);
     }
 
     private InFlightState stateToPersist() {
@@ -379,8 +423,12 @@ final class SessionQueue implements Callback<StateStore.QueuePage> {
         List<Long> receipts = List.copyOf(unpersistedReceipts);
         PubSub pubSub = context.pubSub();
         AtomicBatch batch = pubSub.state().newBatch();
-        context.store().putFlight(batch, clientId, stateToPersist(), expiresMs);
+        context.store().putFlight(batch, clientId, stateToPersist(), waitingSinceMs(pubSub.nowMs()), expiresMs);
         context.store().putDroppedCount(batch, clientId, droppedCount);
+        if (releasesAcknowledged) {
+            releasesAcknowledged = false;
+            batch.trimQueue(topic, pubSub.topics().id(topic), flight.low());
+        }
         pubSub.state().store(batch, new Callback<>() {
             @Override
             public void onSuccess(AtomicBatch stored) {

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionResumption implements Callback<Boolean> {
     private static final int BATCH_COUNT = 1_024;
+    private static final int SCANNED_COUNT = 16 * BATCH_COUNT;
     private static final int RECENT_COUNT_MAX = 4_096;
     private static final int RECENT_COUNT_MAX_WHILE_FULL = 32;
     private static final int REFERENCE_HEAP_BYTES = 512;
@@ -47,10 +49,6 @@ final class SessionResumption implements Callback<Boolean> {
     private final Charge recentCharge;
     private boolean isRecentComplete;
 
-    /** The log positions of the references found in this round. Copying continues at index {@link #next}. */
-    private long[] positions = {};
-
-    private int next;
     private long fromPosition;
     private @Nullable Runnable onFirstRead;
     private long queuedCount;
@@ -85,9 +83,17 @@ final class SessionResumption implements Callback<Boolean> {
         }));
     }
 
-    /** The deliveries read for {@code positions} up to index {@code end}, keyed by message location. */
-    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-    private record Portion(long[] positions, int end, Map<Long, MqttDelivery> deliveries) {}
+    /**
+     * A part of a round.
+     *
+     * @param deliveries by message location
+     * @param heldBytes the heap that the rest of the round needs
+     * @param rest reads the next part; null after the last
+     */
+    private record Portion(
+            Map<Long, MqttDelivery> deliveries,
+            long heldBytes,
+            @Nullable Function<LocalReads, Portion> rest) {}
 
     private void beginRound(AtomicBatch batch) {
         isRecentComplete = true;
@@ -97,8 +103,11 @@ final class SessionResumption implements Callback<Boolean> {
         fromPosition = to;
         state.offload(
                 reads -> {
-                    long[] found = new ParkedLookup(reads, context.limits(), session.parkedMs(), from)
-                            .positions(session, from);
+                    var lookup = new ParkedLookup(reads, context.limits(), session.sinceMs(), from);
+                    long[] found = lookup.positions(session, from);
+                    if (!lookup.isComplete()) {
+                        return scan(reads, reads.offsetBefore(ParkedReference.TOPIC, from), from, to);
+                    }
                     int end = Arrays.binarySearch(found, to);
                     return read(reads, Arrays.copyOf(found, end < 0 ? -end - 1 : end), 0);
                 },
@@ -115,33 +124,48 @@ final class SessionResumption implements Callback<Boolean> {
                 offer(ParkedReference.decode(bytes), deliveries);
             }
         }
-        return new Portion(all, end, deliveries);
+        return new Portion(
+                deliveries, (long) Long.BYTES * all.length, end == all.length ? null : more -> read(more, all, end));
+    }
+
+    /** Reads the references of all sessions in order, because this one's positions would not fit into memory. */
+    private Portion scan(LocalReads reads, long offset, long from, long to) {
+        Map<Long, MqttDelivery> deliveries = new LinkedHashMap<>();
+        long queueEnd = reads.endOffset(ParkedReference.TOPIC);
+        long end = offset;
+        for (; end < queueEnd && end - offset < SCANNED_COUNT && deliveries.size() < BATCH_COUNT; end++) {
+            LocalReads.Entry entry = reads.entry(ParkedReference.TOPIC, end);
+            if (entry != null && entry.position() >= to) {
+                return new Portion(deliveries, 0, null);
+            } else if (entry != null && entry.position() >= from) {
+                offer(ParkedReference.decode(entry.body()), deliveries);
+            }
+        }
+        long next = end;
+        return new Portion(deliveries, 0, next >= queueEnd ? null : more -> scan(more, next, from, to));
     }
 
     private void copy(Portion portion, AtomicBatch batch) {
-        positions = portion.positions;
-        next = portion.end;
+        Function<LocalReads, Portion> rest = portion.rest;
         portion.deliveries.forEach((location, delivery) -> {
             recent.remove(location);
             enqueue(delivery.encode(), batch);
         });
-        working.resize((long) Long.BYTES * positions.length
+        working.resize(portion.heldBytes
                 + (long) REFERENCE_HEAP_BYTES
                         * (portion.deliveries.size() + session.entries().size()));
         reportFirstRead();
-        if (next == positions.length && isRecentComplete) {
+        if (rest == null && isRecentComplete) {
             finish(batch);
             return;
         }
         // Storing an empty batch would not wait for the pending references, so put one operation in the batch.
         batch.createQueue(session.row().queue());
         state.store(batch, after(stored -> {
-            long[] all = positions;
-            int begin = next;
-            if (begin == all.length) {
+            if (rest == null) {
                 beginRound(state.newBatch());
             } else {
-                state.offload(reads -> read(reads, all, begin), after(more -> copy(more, state.newBatch())));
+                state.offload(rest, after(more -> copy(more, state.newBatch())));
             }
         }));
     }
@@ -194,9 +218,16 @@ final class SessionResumption implements Callback<Boolean> {
         isRecentComplete = false;
         recent.values().forEach(delivery -> enqueue(delivery.encode(), batch));
         context.store().putSession(batch, clientId, session.row(), Integer.MAX_VALUE);
-        context.store().putFlight(batch, clientId, session.flight(), session.expiresMs());
+        long sinceMs = session.waitingSinceMs(context.pubSub());
+        context.store().putFlight(batch, clientId, session.flight(), sinceMs, session.expiresMs());
         registered = sessions.register(
-                clientId, session.row(), session.flight(), queuedCount, session.heldExpiresMs(context.pubSub()), false);
+                clientId,
+                session.row(),
+                session.flight(),
+                queuedCount,
+                sinceMs,
+                session.heldExpiresMs(context.pubSub()),
+                false);
         registered.beginRequest();
         parked.remove(clientId, session, batch, this);
     }

@@ -260,6 +260,7 @@ final class SubscriptionRouter implements TailListener<ApplicationMessage> {
                     // A negative offset means that the session ended before the reference was stored.
                     if (offset >= 0) {
                         reference.session.stored(reference.delivery.at(offset));
+                        Objects.requireNonNull(reference.session.queue()).holdFrom(reference.message.storedMs());
                         touched.add(reference.session);
                         cache(reference);
                     }

@@ -95,7 +95,8 @@ public final class SubscriptionService {
             MqttSession session, List<SubscriptionRequest> all, Callback<List<String>> callback, int waitsLeft) {
         if (!sessions.isActive(session)) {
             callback.onUnknown("the session has ended");
-        } else if (sessions.tailers().isReady()
+        } else if (sessions.abandoned().keep(all)
+                && sessions.tailers().isReady()
                 && (waitsLeft == 0 || !pubSub.publisher().isLoading())) {
             start(session, all, callback);
         } else if (waitsLeft == 0) {

@@ -7,6 +7,7 @@ import io.ternmq.protocol.mqtt.TopicFilter;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.pubsub.PubSub;
 import io.ternmq.pubsub.QueuedTopics;
+import io.ternmq.pubsub.QueuedTopics.Holder;
 import io.ternmq.pubsub.TopicDirectory;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,50 +28,50 @@ final class WaitingSubscriptions {
     /** Also the owner of a session without a login. No rights narrow its topics. */
     private static final String ANY_OWNER = "";
 
-    private final Map<String, Map<String, Long>> sinceMsByOwner = new HashMap<>();
+    private final Map<String, Map<String, Holder>> holdersByOwner = new HashMap<>();
     private int pairCount;
 
-    void add(String owner, TopicFilter filter, long sinceMs) {
+    void add(String owner, TopicFilter filter, Holder holder) {
         if (filter.levels().get(0).equals("$SYS")) {
             return;
         }
         String named = Objects.requireNonNullElse(filter.brokerTopic(), QueuedTopics.ALL);
         String topic = named.length() <= NameEscaping.STORED_CHARS_MAX ? named : Names.DEVICES_TOPIC;
         int ownedMax = topic.equals(QueuedTopics.ALL) ? 3 * PAIRS_MAX : PAIRS_MAX;
-        if (!tryAdd(owner, topic, sinceMs, ownedMax) && !tryAdd(ANY_OWNER, topic, sinceMs, 2 * PAIRS_MAX)) {
-            var _ = tryAdd(ANY_OWNER, QueuedTopics.ALL, sinceMs, Integer.MAX_VALUE);
+        if (!tryAdd(owner, topic, holder, ownedMax) && !tryAdd(ANY_OWNER, topic, holder, 2 * PAIRS_MAX)) {
+            var _ = tryAdd(ANY_OWNER, QueuedTopics.ALL, holder, Integer.MAX_VALUE);
         }
     }
 
-    private boolean tryAdd(String owner, String topic, long sinceMs, int countMax) {
-        if (!sinceMsByOwner.getOrDefault(owner, Map.of()).containsKey(topic)) {
+    private boolean tryAdd(String owner, String topic, Holder holder, int countMax) {
+        if (!holdersByOwner.getOrDefault(owner, Map.of()).containsKey(topic)) {
             if (pairCount >= countMax) {
                 return false;
             }
             pairCount++;
         }
-        sinceMsByOwner.computeIfAbsent(owner, absent -> new HashMap<>()).merge(topic, sinceMs, Math::min);
+        holdersByOwner.computeIfAbsent(owner, absent -> new HashMap<>()).merge(topic, holder, Holder::older);
         return true;
     }
 
-    /** Returns since when messages wait, by topic or prefix, for the topics that the owners may receive now. */
-    Map<String, Long> receivable(PubSub pubSub) {
+    /** Returns the session that has waited longest, by topic or prefix, for the topics that the owners may receive now. */
+    Map<String, Holder> receivable(PubSub pubSub) {
         Set<String> common = pubSub.mapping().commonTopics();
-        Map<String, Long> held = new HashMap<>();
+        Map<String, Holder> held = new HashMap<>();
         Map<Rights, Set<String>> allByRights = new HashMap<>(); // a fleet's users have the same rights
-        sinceMsByOwner.forEach((owner, topics) -> {
+        holdersByOwner.forEach((owner, topics) -> {
             Rights rights = owner.equals(ANY_OWNER)
                     ? Rights.ALL
                     : Rights.of(pubSub.access().restore(owner), common);
-            topics.forEach((topic, sinceMs) -> {
-                held.merge(Names.DEVICES_TOPIC, sinceMs, Math::min); // also holds the sessions' own queues
-                common.stream().filter(rights::allows).forEach(each -> held.merge(each, sinceMs, Math::min));
+            topics.forEach((topic, holder) -> {
+                held.merge(Names.DEVICES_TOPIC, holder, Holder::older); // also holds the sessions' own queues
+                common.stream().filter(rights::allows).forEach(each -> held.merge(each, holder, Holder::older));
                 if (topic.equals(QueuedTopics.ALL)) {
                     allByRights
                             .computeIfAbsent(rights, absent -> rights.all(pubSub.topics()))
-                            .forEach(each -> held.merge(each, sinceMs, Math::min));
+                            .forEach(each -> held.merge(each, holder, Holder::older));
                 } else if (rights.allows(topic)) {
-                    held.merge(topic, sinceMs, Math::min);
+                    held.merge(topic, holder, Holder::older);
                 }
             });
         });

@@ -86,9 +86,9 @@ class LeftBehindTest {
 
     @Test
     void sessionsOnManyTopicsHoldTheirCommonPrefixAndNoOtherTopics() {
-        QueuedTopics held = QueuedTopics.of(
-                IntStream.range(0, 4 * QueuedTopics.NAMES_MAX).boxed().collect(Collectors.toMap(i -> "shop-" + i, i ->
-                        (long) i)));
+        QueuedTopics held = QueuedTopics.of(IntStream.range(0, 4 * QueuedTopics.NAMES_MAX)
+                .boxed()
+                .collect(Collectors.toMap(i -> "shop-" + i, i -> new QueuedTopics.Holder("device", i))));
 
         assertThat(held.names()).hasSizeLessThanOrEqualTo(QueuedTopics.NAMES_MAX);
         assertThat(IntStream.range(0, 4 * QueuedTopics.NAMES_MAX)).allMatch(i -> held.sinceMsOf("shop-" + i) <= i);
@@ -97,7 +97,8 @@ class LeftBehindTest {
 
     @Test
     void aLaterHoldOnAllTopicsKeepsTheEarlierHoldOnOne() {
-        QueuedTopics held = QueuedTopics.of(Map.of("shop", 1L, QueuedTopics.ALL, 2L));
+        QueuedTopics held = QueuedTopics.of(Map.of(
+                "shop", new QueuedTopics.Holder("till", 1), QueuedTopics.ALL, new QueuedTopics.Holder("audit", 2)));
 
         assertThat(List.of(held.sinceMsOf("shop"), held.sinceMsOf("payroll"))).containsExactly(1L, 2L);
     }

@@ -56,6 +56,8 @@ class ReleasedCommandsTest {
         // In every release, new data starts at that release's newest level.
         List<String> released = Files.readAllLines(RELEASED.resolve("settings.txt")).stream()
                 .map(line -> line.startsWith("feature.level=") ? "feature.level=" + FeatureLevel.NEWEST.number() : line)
+                .map(line ->
+                        line.replaceFirst("^(mqtt.session-(expiry|messages)-max)=.*", "$1=0")) // they lost messages
                 .toList();
         assertThat(current).containsAll(released);
     }

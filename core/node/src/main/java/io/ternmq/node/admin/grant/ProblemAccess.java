@@ -165,6 +165,7 @@ public final class ProblemAccess {
                         waiting.seconds(),
                         null,
                         failure,
-                        waiting.bytes()));
+                        waiting.bytes(),
+                        null));
     }
 }
