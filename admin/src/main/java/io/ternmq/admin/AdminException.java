@@ -1,5 +1,6 @@
 package io.ternmq.admin;
 
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -13,6 +14,9 @@ public final class AdminException extends RuntimeException {
 
     /** The error code used when only some shards have applied a change. */
     public static final String PARTLY_DONE = "partly-done";
+
+    /** The code of a deletion that is only for something unused. */
+    public static final String IN_USE = "in-use";
 
     /** The error code used when the server hit a bug. The server has logged the details. */
     public static final String INTERNAL_ERROR = "internal-error";
@@ -46,6 +50,13 @@ public final class AdminException extends RuntimeException {
 
     public static AdminException invalid(String detail) {
         return new AdminException(Kind.INVALID, "illegal", detail);
+    }
+
+    public static AdminException groupInUse(String group, Instant unusedSince) {
+        return new AdminException(
+                Kind.INVALID,
+                IN_USE,
+                "group: '" + group + "' (expected: one that has been unused since " + unusedSince + ")");
     }
 
     public static AdminException invalidCursor(String cursor) {

@@ -1,5 +1,6 @@
 package io.ternmq.admin;
 
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,27 @@ public interface GroupAdmin {
     @Requires(Role.APPLICATION)
     GroupView delete(@Name(Name.Of.GROUP) String name);
 
+    /**
+     * Returns since when groups have been unused, sorted by name. Also starts that time for those that are unused now.
+     *
+     * @param name selects one group, which need not exist; null for all
+     */
+    @Requires(Role.APPLICATION)
+    List<Use> use(@Name(Name.Of.GROUP) @Nullable String name);
+
+    /**
+     * Like {@link #delete}, but throws with the code {@link AdminException#IN_USE} if the group may have been used after
+     * the given time.
+     *
+     * @param unusedSince as {@link #use} has returned it
+     */
+    @Audited(
+            value = "group delete",
+            parameters = {"subject", "unused since"},
+            result = "*")
+    @Requires(Role.APPLICATION)
+    GroupView deleteUnused(@Name(Name.Of.GROUP) String name, Instant unusedSince);
+
     /** Deletes a group, and returns whether it existed. */
     @Audited(
             value = "group delete",
@@ -91,6 +113,36 @@ public interface GroupAdmin {
     }
 
     record LaneView(@Name String topic, String lane) {}
+
+    /**
+     * A group is used while it has a member, and whenever it receives or its offsets change.
+     *
+     * @param unusedSince no earlier than its last use; null if it is in use, or that is not known
+     * @param unusedMs the time since then, by the queue's clock
+     */
+    record Use(@Name(Name.Of.GROUP) String group, @Nullable Instant unusedSince, long unusedMs) {
+
+        public static Use of(String group, @Nullable Long unusedSinceMs, long nowMs) {
+            return unusedSinceMs == null || unusedSinceMs > nowMs
+                    ? new Use(group, null, 0)
+                    : new Use(group, Instant.ofEpochMilli(unusedSinceMs), nowMs - unusedSinceMs);
+        }
+
+        /** Adds another shard. */
+        public Use merge(Use other) {
+            if (unusedSince == null || other.unusedSince == null) {
+                return new Use(group, null, 0);
+            }
+            return new Use(
+                    group,
+                    unusedSince.isAfter(other.unusedSince) ? unusedSince : other.unusedSince,
+                    Math.min(unusedMs, other.unusedMs));
+        }
+
+        public boolean isUnusedSince(Instant time) {
+            return unusedSince != null && !unusedSince.isAfter(time);
+        }
+    }
 
     /**
      * A partial update of a group. A null component keeps the current or default value.

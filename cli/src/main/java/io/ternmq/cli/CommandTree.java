@@ -67,6 +67,7 @@ final class CommandTree {
         commands.put("trace", () -> MessageCommandFactory.trace(context));
         commands.put("topic", () -> topic(arguments));
         commands.put("group", () -> group(arguments));
+        commands.put("unused", () -> OperatorCommandFactory.unused(context));
         commands.put("dlq", () -> dlq(arguments));
         commands.put("timer", () -> timer(arguments));
         commands.put("outbox", () -> outbox(arguments));

@@ -26,6 +26,10 @@ public final class OperatorCommandFactory {
         return new CommandLine(new DoctorCommand(context));
     }
 
+    public static CommandLine unused(CommandContext context) {
+        return new CommandLine(new UnusedCommand(context));
+    }
+
     public static CommandLine alert(CommandContext context) {
         return new CommandLine(new AlertCommands(context));
     }

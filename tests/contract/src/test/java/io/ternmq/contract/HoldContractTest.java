@@ -14,6 +14,7 @@ import io.ternmq.TernMQ;
 import io.ternmq.TopicSettings;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.common.UnusedHolders;
 import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.contract.RetentionContractTest.Setup;
 import io.ternmq.jdbc.server.DatabaseKind;
@@ -30,6 +31,7 @@ import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -131,6 +133,38 @@ class HoldContractTest {
         assertThatThrownBy(() -> admin.removeTopicFromGroup("nobody", topic))
                 .isInstanceOf(InvalidRequestException.class)
                 .hasMessageContaining("nobody");
+    }
+
+    @OnEachEngine
+    void anUnusedGroupIsDeletedUnlessItIsUsedAfterItsListing(Setup setup) throws Exception {
+        open(setup);
+        send(topic, 3);
+        position(group + "-forgotten", topic, Instant.EPOCH);
+        position(group + "-returns", topic, Instant.EPOCH);
+        var search = new UnusedHolders(Set.of(UnusedHolders.Kind.GROUP), group + "-", 1, 10);
+        List<UnusedHolders.Holder> found =
+                await().atMost(PATIENCE).pollInSameThread().until(() -> search.find(server), all -> all.size() == 2);
+        assertThat(found).allMatch(holder -> holder.unconsumed() == 3);
+        assertThat(new UnusedHolders(
+                                search.kinds(),
+                                search.prefix(),
+                                Duration.ofDays(1).toMillis(),
+                                10)
+                        .find(server))
+                .isEmpty();
+
+        Subscription consumer =
+                mq.consumer(group + "-returns").on(topic, message -> {}).start();
+        try (consumer) {
+            eventually(() ->
+                    assertThat(admin.lag(group + "-returns", topic).messages()).isZero());
+            assertThat(found.getLast().delete(server)).isFalse();
+        }
+
+        assertThat(found.getLast().delete(server)).isFalse();
+        assertThat(found.getFirst().delete(server)).isTrue();
+        assertThat(server.groups().use(group + "-forgotten")).isEmpty();
+        assertThat(server.groups().use(group + "-returns")).hasSize(1);
     }
 
     @OnEachEngine

@@ -48,6 +48,10 @@ final class GrantChecks {
                 target.groups().owed(name(call)).stream()
                         .filter(owed -> principal.mayViewTopic(owed.topic()))
                         .toList();
+            case "groups.use" ->
+                target.groups().use((String) call.arguments().get(0)).stream()
+                        .filter(use -> principal.mayViewGroup(use.group()))
+                        .toList();
             case "groups.lanes" ->
                 target.groups().lanes(name(call)).stream()
                         .filter(lane -> principal.mayViewTopic(lane.topic()))
@@ -92,7 +96,7 @@ final class GrantChecks {
         Object first = call.arguments().isEmpty() ? null : call.arguments().get(0);
         switch (call.operation().name()) {
             case "monitor.health", "monitor.problems" -> {} // AdminGuard hides what the caller may not see
-            case "topics.list", "groups.list", "deadLetters.summaries" -> principal.requireList();
+            case "topics.list", "groups.list", "groups.use", "deadLetters.summaries" -> principal.requireList();
             case "topics.get", "topics.countOlder", "topics.partitions", "topics.partitionMap", "topics.settings" ->
                 principal.requireViewTopic(name(call));
             case "groups.get", "groups.owed", "groups.lanes", "groups.settings", "members.ofGroup" ->
@@ -112,6 +116,7 @@ final class GrantChecks {
                     "groups.pause",
                     "groups.resume",
                     "groups.delete",
+                    "groups.deleteUnused",
                     "groups.remove",
                     "groups.replace",
                     "members.setMode" -> principal.requireManageGroup(name(call));

@@ -1,5 +1,6 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.GroupView.PartitionProgress;
@@ -10,9 +11,12 @@ import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.admin.common.FairPolicy;
 import io.ternmq.admin.common.GroupPause;
 import io.ternmq.admin.common.TopicRemoval;
+import io.ternmq.broker.core.GroupUse;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.CoordinatedMember;
 import io.ternmq.broker.traffic.Traffic;
+import io.ternmq.protocol.access.Principal;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.member.Connection;
 import io.ternmq.protocol.member.ConsumerKind;
 import io.ternmq.protocol.member.GroupState;
@@ -31,6 +35,7 @@ import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.lease.LaneStore;
 import io.ternmq.shard.state.Settings;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -42,6 +47,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -306,6 +312,47 @@ public final class Groups implements GroupAdmin {
     public GroupView delete(String name) {
         GroupView before = get(name);
         var _ = remove(name, true);
+        return before;
+    }
+
+    @Override
+    public List<Use> use(@Nullable String name) {
+        if (!shard.broker().catalog().featureLevel().has(Feature.UNUSED_GROUPS)) {
+            throw AdminErrors.illegal(
+                    "the use of groups is not recorded yet (expected: after 'tern upgrade finalize')");
+        }
+        var use = new GroupUse(shard.broker());
+        Stream<GroupConfig> groups = name == null ? shard.visibleGroups() : Stream.ofNullable(shard.findGroup(name));
+        if (name == null) {
+            use.review();
+        }
+        return groups.map(GroupConfig::name)
+                .filter(Names::isConsumerGroup)
+                .sorted()
+                .map(group ->
+                        Use.of(group, use.unusedSinceMs(shard.broker().catalog().table(), group), shard.timeMs()))
+                .toList();
+    }
+
+    @Override
+    public GroupView deleteUnused(String name, Instant unusedSince) {
+        shard.principal().requireDeleteGroup(name);
+        var use = new GroupUse(shard.broker());
+        var tombstones = new Tombstones(shard.of(Principal.OWNER, "", Owner.SERVER));
+        // The metadata shard also deletes a group that only other shards have.
+        GroupView before =
+                tombstones.areNeeded() && !exists(name) ? view(GroupConfig.of(name), Map.of(), false) : get(name);
+        var isUsed = new AtomicBoolean();
+        var _ = tombstones.deleteGroupIf(name, decision -> {
+            Long sinceMs = use.unusedSinceMs(decision.state().table(), name);
+            isUsed.set(decision.progress().hasBuffered(name)
+                    || (decision.state().groups().get(name) != null
+                            && (sinceMs == null || sinceMs > unusedSince.toEpochMilli())));
+            return !isUsed.get();
+        });
+        if (isUsed.get()) {
+            throw AdminException.groupInUse(name, unusedSince);
+        }
         return before;
     }
 

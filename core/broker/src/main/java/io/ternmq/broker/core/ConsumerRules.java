@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConsumerRules {
     private final Broker broker;
     private final CreationRules creation;
+    private final GroupUse use;
     private final boolean isCoordinator;
 
     public ConsumerRules(Broker broker, CreationRules creation) {
@@ -34,6 +35,7 @@ public final class ConsumerRules {
         this.isCoordinator = isCoordinator;
         this.broker = broker;
         this.creation = creation;
+        this.use = new GroupUse(broker);
     }
 
     /**
@@ -91,6 +93,7 @@ public final class ConsumerRules {
         if (!isCoordinator) {
             exemptFromExpiry(name);
         }
+        use.onUse(name);
         GroupConfig known = broker.shard().catalog().group(name);
         if (known != null || !creation.groups(name) || !hasMemoryFor(owner.get(), name)) {
             return known;

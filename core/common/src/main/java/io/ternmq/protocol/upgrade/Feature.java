@@ -30,7 +30,9 @@ public enum Feature {
     /** A group's pause can have an end. */
     TIMED_PAUSE(FeatureLevel.V0_6),
     /** Dead letters that are resolved before an older one are marked in bitmaps, so there can be millions. */
-    RESOLVED_PAGES(FeatureLevel.V0_6);
+    RESOLVED_PAGES(FeatureLevel.V0_6),
+    /** Each shard stores since when a group has been unused. An earlier version would not notice its next use. */
+    UNUSED_GROUPS(FeatureLevel.V0_7);
 
     private final FeatureLevel firstLevel;
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallerAdmin extends ForwardingAdmin implements ServerAdmin {
     private static final Set<String> DELETIONS =
-            Set.of("topics.delete", "topics.remove", "groups.delete", "groups.remove");
+            Set.of("topics.delete", "topics.remove", "groups.delete", "groups.deleteUnused", "groups.remove");
 
     private final ShardRouter router;
     private final AdminDispatcher dispatcher;

@@ -1,6 +1,7 @@
 package io.ternmq.node.admin;
 
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.broker.core.GroupUse;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
 import io.ternmq.node.PerShard;
@@ -11,6 +12,7 @@ import io.ternmq.node.admin.local.AdminSettings;
 import io.ternmq.node.admin.local.NodeProblems;
 import io.ternmq.node.admin.merge.DeferredChanges;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -49,10 +51,16 @@ public final class NodeAdmin implements AdminEntry, AutoCloseable {
         }
     }
 
-    /** Samples the key metrics of a shard until it is closed. */
+    /** Samples the key metrics of a shard, and the use of its groups, until it is closed. */
     public void recordHistory(LocalShard shard) {
         shard.adminExecutor()
                 .schedulePeriodic(History.EVERY_MS, service -> history.of(shard).sample(shard.broker(), service));
+        var isStarting = new AtomicBoolean(true);
+        shard.adminExecutor().schedulePeriodic(GroupUse.REVIEW_MS, _ -> {
+            if (!isStarting.getAndSet(false)) { // the first run comes before the consumers have reconnected
+                new GroupUse(shard.broker()).review();
+            }
+        });
     }
 
     /** Must be called before the first client connects. */

@@ -27,6 +27,7 @@ import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.common.BoundedDeletion;
 import io.ternmq.admin.common.GroupDeletionPlan;
 import io.ternmq.admin.common.PurgePlan;
+import io.ternmq.admin.common.UnusedHolders;
 import io.ternmq.broker.admin.MetadataReplicator;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.core.CreationRules;
@@ -64,6 +65,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -429,6 +431,7 @@ class NodeAdminTest {
                 all -> RetentionPlan.of(all, "orders", Map.of("retention.time", "1h")),
                 all -> ServerRetentionPlan.of(all, 1, 0),
                 all -> GroupDeletionPlan.of(all, "billing"),
+                all -> new UnusedHolders(Set.of(UnusedHolders.Kind.GROUP), "", 1, 10).find(all),
                 all -> GroupDeletionPlan.ofTopic(all, "billing", "orders"),
                 all -> all.offsets().preview("billing", latest),
                 all -> all.deadLetters().spans("billing"));
@@ -439,6 +442,7 @@ class NodeAdminTest {
                 all -> all.shard("broker-0").topics().remove("orders"),
                 all -> all.topics().purge("orders"),
                 all -> all.topics().purgeWithin("orders", ends),
+                all -> all.groups().deleteUnused("billing", Instant.EPOCH),
                 all -> all.groups().delete("billing"),
                 all -> all.shard("broker-0").groups().remove("billing", true),
                 all -> all.groups().removeTopic("billing", "orders"),

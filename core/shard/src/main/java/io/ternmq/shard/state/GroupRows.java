@@ -27,6 +27,9 @@ public final class GroupRows {
      */
     public static final StateType<Boolean> KAFKA_ONLY = StateType.of(StateKind.KAFKA_ONLY, Boolean.class);
 
+    /** By group: nobody has used it in this shard after this time, in epoch milliseconds. Every commit ends the row. */
+    public static final StateType<Long> UNUSED = StateType.of(StateKind.GROUP_UNUSED, Long.class);
+
     /** By group and topic: a member has subscribed, and the group has no offset there yet. */
     public static final StateType<Boolean> SUBSCRIPTION = StateType.of(StateKind.SUBSCRIPTION, Boolean.class);
 
@@ -58,6 +61,7 @@ public final class GroupRows {
                 ended.add(new StateId(StateKind.GROUP_STATE, List.of(deleted.group())));
                 ended.add(new StateId(StateKind.GROUP_LAST_USED, List.of(deleted.group())));
                 ended.add(KAFKA_ONLY.key(deleted.group()).id());
+                ended.add(UNUSED.key(deleted.group()).id());
                 ended.addAll(table.ids(StateKind.SUBSCRIPTION, deleted.group()));
                 ended.addAll(table.ids(StateKind.UNSUBSCRIBED, deleted.group()));
                 yield ended;
@@ -69,6 +73,7 @@ public final class GroupRows {
     private static List<StateId> endedBy(OffsetsCommitted committed, StateTable table) {
         Set<String> withMetadata = table.firstNames(StateKind.OFFSET_METADATA);
         Set<String> subscribing = table.firstNames(StateKind.SUBSCRIPTION);
+        Set<String> unused = table.firstNames(StateKind.GROUP_UNUSED);
         boolean hasKafkaGroups = table.count(KAFKA_ONLY) > 0;
         List<StateId> ended = new ArrayList<>();
         for (CommittedOffset row : committed.offsets()) {
@@ -78,6 +83,9 @@ public final class GroupRows {
             }
             if (subscribing.contains(row.group()) && table.contains(SUBSCRIPTION.key(row.group(), row.topic()))) {
                 ended.add(SUBSCRIPTION.key(row.group(), row.topic()).id());
+            }
+            if (unused.contains(row.group())) {
+                ended.add(UNUSED.key(row.group()).id());
             }
             if (hasKafkaGroups && table.contains(KAFKA_ONLY.key(row.group()))) {
                 ended.add(KAFKA_ONLY.key(row.group()).id());

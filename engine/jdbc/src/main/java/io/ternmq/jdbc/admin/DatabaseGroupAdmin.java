@@ -18,7 +18,9 @@ import io.ternmq.jdbc.consume.LiveMember;
 import io.ternmq.jdbc.consume.SubscriptionRows;
 import io.ternmq.jdbc.topic.DiscardRows;
 import io.ternmq.jdbc.topic.Group;
+import io.ternmq.jdbc.topic.GroupUseRows;
 import io.ternmq.jdbc.topic.JdbcNames;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -29,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The consumer groups of a queue in a database. Each consumer has its own retry delays; a group stores none. */
@@ -213,6 +216,38 @@ record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
     public GroupView delete(String name) {
         GroupView before = get(name);
         remove(name, true);
+        return before;
+    }
+
+    @Override
+    public List<Use> use(@Nullable String name) {
+        Group only = name == null ? null : context.catalog().findGroup(name).orElse(null);
+        List<Group> groups = name == null
+                ? context.catalog().groups()
+                : Stream.ofNullable(only).toList();
+        Set<String> live = context.progress().members().keySet();
+        var rows = new GroupUseRows(context.parts().dialect());
+        Map<String, Long> untilMs = context.sql().call(connection -> rows.usedUntilMs(connection, only));
+        List<Use> all = new ArrayList<>();
+        for (String group : groups.stream().map(Group::name).sorted().toList()) {
+            if (!live.contains(group) && !untilMs.containsKey(group)) {
+                context.await(context.parts()
+                        .session()
+                        .run("noting an unused group", connection -> rows.start(connection, group, context.nowMs())));
+            }
+            all.add(Use.of(group, live.contains(group) ? null : untilMs.get(group), context.nowMs()));
+        }
+        return all;
+    }
+
+    @Override
+    public GroupView deleteUnused(String name, Instant unusedSince) {
+        GroupView before = get(name);
+        if (before.members() > 0
+                || !context.await(context.parts().topics().deleteGroup(name, unusedSince.toEpochMilli()))) {
+            throw AdminException.groupInUse(name, unusedSince);
+        }
+        release(name, null);
         return before;
     }
 

@@ -7,6 +7,7 @@ import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.engine.MemberOptions;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.topic.GroupUseRows;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.protocol.receive.Ordering;
 import java.net.URLDecoder;
@@ -51,6 +52,9 @@ final class Processes {
 
     /** The member list last written to this process's row; confined to the thread that holds the connection. */
     private @Nullable String registered;
+
+    /** By group with a member here: when its use must be stored again. Confined to that thread too. */
+    private Map<String, Long> useDueMs = Map.of();
 
     /**
      * A group member as stored in a process row.
@@ -219,6 +223,7 @@ final class Processes {
     }
 
     void heartbeat(Connection connection, List<Registration> members) throws SQLException {
+        storeUse(connection, members);
         String text = String.join("\n", members.stream().map(Registration::text).toList());
         if (!text.equals(registered) || !dialect.heartbeat(connection, id, lease.toMillis())) {
             register(connection, text);
@@ -231,6 +236,18 @@ final class Processes {
             register(connection, text);
             refresh(connection);
         }
+    }
+
+    private void storeUse(Connection connection, List<Registration> members) throws SQLException {
+        Map<String, Long> next = new HashMap<>();
+        for (Registration member : members) {
+            long nowMs = clock.nowMs();
+            long dueMs = next.getOrDefault(member.group(), useDueMs.getOrDefault(member.group(), Long.MIN_VALUE));
+            next.put(
+                    member.group(),
+                    nowMs < dueMs ? dueMs : new GroupUseRows(dialect).extend(connection, member.group(), nowMs));
+        }
+        useDueMs = next;
     }
 
     private void register(Connection connection, String text) throws SQLException {

@@ -614,11 +614,18 @@ public final class JdbcTopics {
      * @return false if it did not exist
      */
     public CompletableFuture<Boolean> deleteGroup(String name) {
+        return deleteGroup(name, null);
+    }
+
+    /** @param unusedSinceMs the group stays if it may have been used later; null to delete it anyway */
+    public CompletableFuture<Boolean> deleteGroup(String name, @Nullable Long unusedSinceMs) {
         return session.submit("deleting group '" + name + "'", connection -> {
             Group group = loadGroup(connection, name);
-            if (group == null) {
+            var use = new GroupUseRows(dialect);
+            if (group == null || (unusedSinceMs != null && !use.removeIfUnused(connection, group, unusedSinceMs))) {
                 return false;
             }
+            use.remove(connection, group);
             var discards = new DiscardRows(dialect);
             long owedCount = discards.owedTo(connection, group);
             groups.remove(name);

@@ -57,6 +57,7 @@ class UsageTest {
                 "audit",
                 "health",
                 "doctor",
+                "unused",
                 "mqtt sessions",
                 "mqtt delete-retained",
                 "bench"

@@ -8,6 +8,7 @@ import io.ternmq.admin.Merges;
 import io.ternmq.admin.Owed;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.common.TopicRemoval;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -87,6 +88,29 @@ final class AllGroups implements GroupAdmin {
     public GroupView delete(String name) {
         GroupView before = get(name);
         var _ = remove(name, true);
+        return before;
+    }
+
+    @Override
+    public List<Use> use(@Nullable String name) {
+        return Merges.byKey(calls.items(admin -> admin.groups().use(name)), Use::group, Use::merge);
+    }
+
+    /** Every shard checks just before, and the metadata shard again in the command that deletes. */
+    @Override
+    public GroupView deleteUnused(String name, Instant unusedSince) {
+        GroupView before = get(name);
+        var _ = groups.remove(
+                metadata -> {
+                    if (!calls.complete(admin -> admin.groups().use(name)).stream()
+                            .flatMap(part -> part.value().stream())
+                            .allMatch(use -> use.isUnusedSince(unusedSince))) {
+                        throw AdminException.groupInUse(name, unusedSince);
+                    }
+                    var _ = metadata.groups().deleteUnused(name, unusedSince);
+                    return true;
+                },
+                admin -> admin.groups().settings(name));
         return before;
     }
 
