@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -29,6 +30,37 @@ final class Page {
               const all = [...(dialog || document).querySelectorAll(kinds)].filter(isSeen);
               return all.find((element) => text(element) === wanted) || all.find((element) => text(element).startsWith(wanted));
             }""";
+
+    /**
+     * Returns where to click an element. It can move before the click arrives, when a response fills the page above it.
+     * Such a click reaches nothing else, and is noted as missed.
+     */
+    private static final String AIM = """
+            (element) => {
+              if (!element || element.disabled) return null;
+              element.scrollIntoView({ block: 'center' });
+              const box = element.getClientRects()[0];
+              const at = { x: box.x + box.width / 2, y: box.y + box.height / 2 };
+              const top = document.elementFromPoint(at.x, at.y);
+              if (!element.contains(top) && !(top && top.contains(element))) return null;
+              const aim = (window.aimedClick = { hasMissed: false, guard: new AbortController() });
+              const check = (event) => {
+                const isOnTarget = element.contains(event.target) || event.target === top;
+                const hasActed = event.type === 'click' && !element.isConnected;
+                aim.hasMissed ||= !isOnTarget && !hasActed;
+                if (aim.hasMissed) {
+                  event.preventDefault();
+                  event.stopImmediatePropagation();
+                } else if (event.type === 'click') {
+                  aim.guard.abort();
+                }
+              };
+              ['mousedown', 'click'].forEach((type) => addEventListener(type, check, { capture: true, signal: aim.guard.signal }));
+              return at;
+            }""";
+
+    private static final String HAS_MISSED =
+            "(window.aimedClick?.guard.abort(), window.aimedClick?.hasMissed === true)";
 
     private static final String BUTTONS = "button, a, summary, [role=option]";
 
@@ -187,17 +219,23 @@ final class Page {
     }
 
     private void clickOn(String find, String name, int clickCount) {
-        JsonNode place = await().alias("to press: " + name)
+        do {
+            pressMouse(until("to press: " + name, "(" + AIM + ")(" + find + ")", JsonNode::isObject), clickCount);
+        } while (until("the result of pressing: " + name, HAS_MISSED, JsonNode::isBoolean)
+                .asBoolean());
+    }
+
+    /** Scripts also fail while the page navigates. */
+    private JsonNode until(String purpose, String script, Predicate<JsonNode> isDone) {
+        return await().alias(purpose)
                 .atMost(SEEN_MAX)
+                .pollDelay(Duration.ZERO)
                 .pollInterval(LOOK_EVERY)
                 .ignoreExceptions()
-                .until(() -> eval("(() => { const element = " + find + """
-                                ; if (!element || element.disabled) return null;
-                                element.scrollIntoView({ block: 'center' });
-                                const box = element.getClientRects()[0];
-                                const at = { x: box.x + box.width / 2, y: box.y + box.height / 2 };
-                                const top = document.elementFromPoint(at.x, at.y);
-                                return element.contains(top) || (top && top.contains(element)) ? at : null; })()"""), JsonNode::isObject);
+                .until(() -> eval(script), isDone);
+    }
+
+    private void pressMouse(JsonNode place, int clickCount) {
         for (String type : List.of("mousePressed", "mouseReleased")) {
             ask(
                     "Input.dispatchMouseEvent",
