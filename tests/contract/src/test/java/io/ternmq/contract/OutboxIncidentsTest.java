@@ -27,6 +27,7 @@ import io.ternmq.runtime.EngineMQ;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -151,7 +152,7 @@ class OutboxIncidentsTest {
         }
     }
 
-    /** The relay overlaps long pages, and deletes ranges of rows. InnoDB also locks the row after a range. */
+    /** The relay overlaps long pages. Statistics of the full table tempt MySQL to scan it for the last page. */
     @ParameterizedTest
     @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
     void aBacklogArrivesOnceAndInOrderPastLockedAndUncommittedRows(DatabaseKind database) throws SQLException {
@@ -168,10 +169,14 @@ class OutboxIncidentsTest {
             commit(sender, count, i -> Message.to(topic).orderingGroup("42").body("" + i));
             sender.joining(slow).send(Message.to(topic).orderingGroup("42").body("" + (count + 1)));
             Queries.text(slow, "SELECT seq FROM backlog_waiting WHERE seq = 500 FOR UPDATE");
+            try (Connection other = DriverManager.getConnection(url());
+                    Statement analysis = other.createStatement()) {
+                analysis.execute((kind == DatabaseKind.POSTGRESQL ? "ANALYZE" : "ANALYZE TABLE") + " backlog_waiting");
+            }
 
             TernMQ relay = open(SERVER.queue());
             try (relay) {
-                await().atMost(Duration.ofMinutes(5)) // thousands of rows, on a machine that the other tests share
+                patiently()
                         .pollInterval(Duration.ofMillis(500))
                         .until(() -> Queries.number(url(), "SELECT count(*) FROM backlog_waiting"), left -> left == 1);
                 slow.commit();

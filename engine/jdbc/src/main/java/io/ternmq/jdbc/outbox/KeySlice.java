@@ -9,12 +9,12 @@ import java.util.List;
  * faster than a list.
  *
  * @param seqs at least one
- * @param isRange whether the keys are consecutive, and the next slice begins with the key that follows them
+ * @param isRange whether the keys are consecutive
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record KeySlice(long[] seqs, boolean isRange) {
 
-    /** A shorter range saves less than its own statements cost. */
+    /** A shorter range saves little. */
     static final int RANGE_KEYS_MIN = 200;
 
     /** Sorts distinct keys, and splits them into ranges and the lists between those. */
@@ -29,8 +29,8 @@ record KeySlice(long[] seqs, boolean isRange) {
             }
             if (last - first >= RANGE_KEYS_MIN) {
                 slices.add(new KeySlice(Arrays.copyOfRange(sorted, rest, first), false));
-                slices.add(new KeySlice(Arrays.copyOfRange(sorted, first, last), true));
-                rest = last;
+                slices.add(new KeySlice(Arrays.copyOfRange(sorted, first, last + 1), true));
+                rest = last + 1;
             }
             first = last + 1;
         }

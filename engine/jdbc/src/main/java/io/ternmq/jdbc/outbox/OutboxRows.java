@@ -357,42 +357,10 @@ record OutboxRows(Dialect dialect, LongSupplier nanoTime) {
     }
 
     /**
-     * Returns false if a row is locked, has gone to the log, or was lost in a failover.
-     *
-     * @param isInKeyOrder whether each ordering key's rows were sent in the order of {@code seq}. Only then may several
-     *     statements delete them, because a crash in between must not leave a key's earlier rows without its later ones
+     * Returns false if a row is locked, has gone to the log, or was lost in a failover. Deletes by key, because MySQL may
+     * scan the whole table for a range in spite of any hint, and then waits for the application's open transactions.
      */
-    boolean delete(Connection connection, List<WaitingKey> keys, boolean isInKeyOrder) throws SQLException {
-        if (!dialect.isMySql() || !isInKeyOrder) {
-            return dialect.deleteWaiting(connection, keys) == keys.size();
-        }
-        List<WaitingKey> sorted =
-                keys.stream().sorted(Comparator.comparingLong(WaitingKey::seq)).toList();
-        int deleted = 0;
-        int from = 0;
-        for (KeySlice slice : KeySlice.split(WaitingKey.seqs(sorted))) {
-            int to = from + slice.seqs().length;
-            int count = slice.isRange() ? deleteRange(connection, slice, sorted.subList(from, to + 1)) : 0;
-            deleted += count > 0 ? count : dialect.deleteWaiting(connection, sorted.subList(from, to));
-            from = to;
-        }
-        return deleted == keys.size();
-    }
-
-    /**
-     * Deletes all rows of a range on MySQL, or none if one of them is locked, gone or replaced.
-     *
-     * @param keys include the row after the range, because InnoDB's DELETE would wait for its lock too
-     */
-    private int deleteRange(Connection connection, KeySlice range, List<WaitingKey> keys) throws SQLException {
-        String unlocked = "SELECT SUM(" + dialect.waitingStamp("l") + ") AS stamps FROM tern_waiting l"
-                + " FORCE INDEX (PRIMARY) WHERE l.seq BETWEEN " + range.first() + " AND " + (range.last() + 1)
-                + " FOR UPDATE SKIP LOCKED";
-        return dialect.update(
-                connection,
-                "DELETE w FROM (" + unlocked + ") u STRAIGHT_JOIN tern_waiting w FORCE INDEX (PRIMARY)"
-                        + " WHERE u.stamps = "
-                        + keys.stream().mapToLong(WaitingKey::stamp).sum()
-                        + " AND w.seq " + range.predicate());
+    boolean delete(Connection connection, List<WaitingKey> keys) throws SQLException {
+        return dialect.deleteWaiting(connection, keys) == keys.size();
     }
 }

@@ -107,12 +107,11 @@ final class RelayedRows {
                 rows.stream().flatMap(each -> each.deadLetter().stream()).toList();
         Map<Fingerprint, Optional<DeadLetterCopy>> messages = new LinkedHashMap<>(2 * rows.size());
         rows.forEach(each -> messages.put(Fingerprint.of(each.row()), each.deadLetter()));
-        boolean isInKeyOrder = rows.stream().map(Relayed::row).noneMatch(row -> row.isTaken() || row.isCancellable());
         CompletableFuture<Boolean> earlier = deletions.isEmpty()
                 ? CompletableFuture.completedFuture(true)
                 : deletions.getLast().isComplete();
-        CompletableFuture<Boolean> isComplete = earlier.thenCompose(any -> session.submit(
-                "relaying the outbox", connection -> delete(connection, keys, deadLetters, isInKeyOrder)));
+        CompletableFuture<Boolean> isComplete = earlier.thenCompose(
+                any -> session.submit("relaying the outbox", connection -> delete(connection, keys, deadLetters)));
         deletions.add(new Deletion(keys, messages, isComplete));
         while (deletions.size() > 1 && (deletions.getFirst().isComplete().isDone() || deletingCount() > DELETING_MAX)) {
             var _ = awaitOldest();
@@ -123,8 +122,7 @@ final class RelayedRows {
      * @throws LeaseLostException if a failover has lost what this deletion builds on. Without their dead letters,
      *     rejected messages would vanish. Without the last deletion, a key's earlier messages would be repeated alone
      */
-    private boolean delete(
-            Connection connection, List<WaitingKey> keys, List<DeadLetterCopy> deadLetters, boolean isInKeyOrder)
+    private boolean delete(Connection connection, List<WaitingKey> keys, List<DeadLetterCopy> deadLetters)
             throws SQLException {
         if (lastDeleted != null && table.exists(connection, lastDeleted)) {
             lastDeleted = null;
@@ -133,7 +131,7 @@ final class RelayedRows {
         for (DeadLetterCopy each : deadLetters) {
             each.requireNotLost(connection, log);
         }
-        boolean isComplete = table.delete(connection, keys, isInKeyOrder);
+        boolean isComplete = table.delete(connection, keys);
         if (isComplete) {
             lastDeleted = Collections.min(keys, Comparator.comparingLong(WaitingKey::seq));
         }
