@@ -2,7 +2,7 @@ package io.ternmq.embedded;
 
 import io.ternmq.Lag;
 import io.ternmq.admin.MonitorAdmin.Health;
-import io.ternmq.admin.PartitionOffsets;
+import io.ternmq.admin.Owed;
 import io.ternmq.admin.problem.HealthRules;
 import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.broker.admin.AdminService;
@@ -37,13 +37,10 @@ record EmbeddedStatus(EmbeddedShardAccess access, EmbeddedNode node) {
     }
 
     private static Lag lag(AdminService service, String group, String topic) {
-        Lag sum = Lag.NONE;
-        if (service.groups().exists(group)) {
-            for (PartitionOffsets partition : service.consumption().of(group, List.of(topic))) {
-                sum = sum.plus(new Lag(
-                        partition.lag(), Duration.ofMillis(service.consumption().waitingMs(partition))));
-            }
-        }
-        return sum;
+        List<String> topics = service.groups().exists(group) ? List.of(topic) : List.of();
+        Owed owed = service.consumption().of(group, topics).stream()
+                .map(partition -> service.consumption().owed(group, partition))
+                .reduce(Owed.nothing(group, topic), Owed::merge);
+        return new Lag(owed.lag(), Duration.ofMillis(owed.ageMs()));
     }
 }

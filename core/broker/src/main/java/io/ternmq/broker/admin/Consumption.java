@@ -1,29 +1,43 @@
 package io.ternmq.broker.admin;
 
+import io.ternmq.admin.Owed;
 import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.broker.core.StoreTimes;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.log.index.Holes;
+import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
+import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.state.StateKey;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.state.GroupRows;
 import io.ternmq.shard.state.PendingProgress;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Reads the offsets of consumer groups per partition. Admin threads only. */
+/**
+ * Reads the offsets of consumer groups, and counts what they are {@linkplain Owed owed} in each partition. Every lag of
+ * a shard is a sum of these counts. Admin threads only.
+ */
 public final class Consumption {
     private final ShardAccess shard;
+
+    /** Returns a message's store time in epoch milliseconds; negative if there is no such message. */
+    interface StoreTimeLookup {
+        long of(int queueNo, long offset);
+    }
 
     Consumption(ShardAccess shard) {
         this.shard = shard;
@@ -31,11 +45,30 @@ public final class Consumption {
 
     /** Returns the group's position in each readable partition of the topics. Unknown topics are skipped. */
     public List<PartitionOffsets> of(String group, Collection<String> topics) {
-        List<Topic> known = topics.stream()
+        List<Topic> known = known(topics);
+        return shard.progress(progress -> read(progress, group, known));
+    }
+
+    /** Like {@link #of(String, Collection)}, for several groups in one command. */
+    Map<String, List<PartitionOffsets>> of(Map<String, Set<String>> topicsByGroup) {
+        Map<String, List<Topic>> known = new HashMap<>();
+        topicsByGroup.forEach((group, topics) -> known.put(
+                group,
+                topics.stream()
+                        .flatMap(name -> Stream.ofNullable(shard.catalog().topic(name)))
+                        .toList()));
+        return known.isEmpty()
+                ? Map.of()
+                : shard.progress(progress -> known.entrySet().stream()
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey, each -> read(progress, each.getKey(), each.getValue()))));
+    }
+
+    private List<Topic> known(Collection<String> topics) {
+        return topics.stream()
                 .sorted()
                 .flatMap(name -> Stream.ofNullable(shard.find(name)))
                 .toList();
-        return shard.progress(progress -> read(progress, group, known));
     }
 
     /** Runs on the shard thread. */
@@ -66,6 +99,38 @@ public final class Consumption {
     /** Returns the topics in which the group has committed offsets. */
     public Set<String> topics(String group) {
         return shard.progress(progress -> progress.topics(group));
+    }
+
+    /** Returns the topics in which the group has offsets, or has subscribed to messages that it has not begun with. */
+    public Set<String> owingTopics(String group) {
+        List<StateKey<Boolean>> subscriptions = shard.catalog().table().keys(GroupRows.SUBSCRIPTION, group);
+        return shard.progress(progress -> {
+            Set<String> topics = progress.topics(group);
+            subscriptions.stream().filter(key -> isOwing(progress, key)).forEach(key -> topics.add(key.name(1)));
+            return topics;
+        });
+    }
+
+    /** Returns, by group, the {@link #owingTopics} in which it has no offsets. */
+    Map<String, Set<String>> subscribed() {
+        List<StateKey<Boolean>> subscriptions = shard.catalog().table().keys(GroupRows.SUBSCRIPTION);
+        return subscriptions.isEmpty()
+                ? Map.of()
+                : shard.progress(progress -> subscriptions.stream()
+                        .filter(key -> isOwing(progress, key))
+                        .collect(Collectors.groupingBy(
+                                key -> key.name(0), Collectors.mapping(key -> key.name(1), Collectors.toSet()))));
+    }
+
+    /** A consumer that starts at the end may commit only after a new message. Until then, it has missed nothing. */
+    private boolean isOwing(PendingProgress progress, StateKey<Boolean> subscription) {
+        Topic topic = shard.catalog().topic(subscription.name(1));
+        QueueIndex queues = shard.queues();
+        return topic != null
+                && IntStream.range(0, topic.queueCount())
+                        .map(topic::queueNo)
+                        .anyMatch(queueNo -> queues.maxOffset(queueNo) > queues.minOffset(queueNo)
+                                && !progress.firstReads().mayHaveStartedAt(queueNo, queues.maxOffset(queueNo)));
     }
 
     /**
@@ -114,9 +179,52 @@ public final class Consumption {
         return new StoreTimes(shard.shard(), shard.scratch()).at(topic.queueNo(offsets.partition()), offset);
     }
 
-    /** Returns the age of the group's next message; 0 if there is none. */
-    public long waitingMs(PartitionOffsets offsets) {
-        long sinceMs = offsets.lag() == 0 ? StoreTimes.NONE : storedMs(offsets, offsets.next());
-        return sinceMs == StoreTimes.NONE ? 0 : Math.max(0, shard.timeMs() - sinceMs);
+    /** Returns what a group with these offsets is owed in their partition. */
+    public Owed owed(String group, PartitionOffsets offsets) {
+        return owed(group, offsets, (queueNo, offset) -> shard.reader().storeTimeMs(queueNo, offset, shard.scratch()));
+    }
+
+    /** Takes the age, and the size of every message, from the oldest one. */
+    Owed owed(String group, PartitionOffsets offsets, StoreTimeLookup times) {
+        Topic topic = shard.catalog().topic(offsets.topic());
+        if (offsets.lag() == 0 || topic == null || !topic.hasQueue(offsets.partition())) {
+            return Owed.nothing(group, offsets.topic());
+        }
+        int queueNo = topic.queueNo(offsets.partition());
+        long oldest = Holes.skip(shard.queues(), queueNo, offsets.next());
+        long leased = Math.min(offsets.lag(), offsets.inFlight());
+        long storedMs = times.of(queueNo, oldest);
+        var entry = new IndexEntries(1);
+        boolean isIndexed = storedMs >= 0 && shard.queues().copy(queueNo, oldest, 1, entry) > 0;
+        return new Owed(
+                group,
+                topic.name(),
+                offsets.lag() - leased,
+                leased,
+                0,
+                0,
+                isIndexed ? offsets.lag() * entry.retainedBytes(0) : 0,
+                storedMs < 0 ? 0 : Math.max(0, shard.timeMs() - storedMs),
+                isIndexed ? retentionPercent(topic, entry, offsets.end() - oldest, storedMs) : 0);
+    }
+
+    /**
+     * Returns the percentage of the retention limit (time or size) that the message in the entry has used up. Sizes
+     * are estimated from that message. Returns 0 for a compacted topic, which loses only superseded messages.
+     *
+     * @param count the messages from that one to the end of its queue
+     */
+    private int retentionPercent(Topic topic, IndexEntries entry, long count, long storedMs) {
+        if (topic.isCompacted()) {
+            return 0;
+        }
+        if (topic.retention().isDeclared()) {
+            return topic.retention()
+                    .usedPercent(shard.shard().retentionAgeMs(storedMs), (double) entry.retainedBytes(0) * count);
+        }
+        long laterBytes = shard.reader().endPosition() - entry.position(0);
+        return new TopicRetention(
+                        TopicRetention.DEFAULT, false, shard.shard().retention().bytesMax())
+                .usedPercent(0, (double) laterBytes);
     }
 }

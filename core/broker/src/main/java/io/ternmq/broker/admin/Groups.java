@@ -118,9 +118,9 @@ public final class Groups implements GroupAdmin {
                 .toList();
     }
 
-    /** Returns the topics in which the group has offsets in any shard, or has retries. */
+    /** Returns the topics in which the group has offsets or a subscription in any shard, or has retries. */
     private List<String> visibleTopics(String group, Map<String, Set<String>> elsewhere) {
-        Set<String> topics = new TreeSet<>(consumption.topics(group));
+        Set<String> topics = new TreeSet<>(consumption.owingTopics(group));
         topics.addAll(elsewhere.getOrDefault(group, Set.of()));
         Topic retries = shard.broker().catalog().topic(Names.retryTopic(group));
         if (retries != null && backlog.hasRetries(retries)) {
@@ -533,12 +533,13 @@ public final class Groups implements GroupAdmin {
     }
 
     private PartitionProgress progress(String group, PartitionOffsets offsets, @Nullable String owner) {
+        Owed owed = consumption.owed(group, offsets);
         return new PartitionProgress(
                 offsets.partition(),
                 offsets.hasCommitted() ? offsets.committed() : null,
                 offsets.end(),
-                offsets.lag(),
-                Duration.ofMillis(consumption.waitingMs(offsets)).toSeconds(),
+                owed.lag(),
+                Duration.ofMillis(owed.ageMs()).toSeconds(),
                 owner == null ? reader(group, offsets.topic(), offsets.partition()) : owner,
                 shard.label(),
                 shard.partitionNumber(offsets.topic(), offsets.partition()));

@@ -121,10 +121,10 @@ final class QueueLeases implements LeasedQueue {
     }
 
     @Override
-    public int heldCount() {
+    public int deliveredCount() {
         return open.rangedCount()
                 + (int) open.singles().stream()
-                        .filter(messageLease -> messageLease.state() == MessageLease.State.HELD)
+                        .filter(lease -> lease.attempts() > 0 || lease.state() == MessageLease.State.HELD)
                         .count();
     }
 

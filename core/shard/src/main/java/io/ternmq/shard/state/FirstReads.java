@@ -63,6 +63,12 @@ public final class FirstReads {
         return endsAtStart.computeIfAbsent(queueNo, no -> endOffset) < endOffset;
     }
 
+    /** Returns whether a consumer without an offset may have started at this end. Shard thread only. */
+    public boolean mayHaveStartedAt(int queueNo, long endOffset) {
+        Reads known = byQueueNo.getOrDefault(queueNo, Reads.NONE);
+        return known.askedMs != NEVER && !known.isFirstRead && !hasGrown(queueNo, endOffset);
+    }
+
     /** Forgets the queues that no longer exist. Shard thread only. */
     public void retain(IntPredicate isLive) {
         byQueueNo.keySet().removeIf(queueNo -> !isLive.test(queueNo));

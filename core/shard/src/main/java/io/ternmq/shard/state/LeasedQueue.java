@@ -7,8 +7,8 @@ public interface LeasedQueue {
     /** Advances to an offset committed by a pull consumer, closing any earlier leases. */
     void advanceTo(long offset);
 
-    /** Returns the number of messages that consumers are processing. */
-    int heldCount();
+    /** Returns the number of messages that were delivered and not acknowledged, also if they wait for a retry. */
+    int deliveredCount();
 
     /**
      * Returns how many messages were acknowledged out of order, as of the last commit.

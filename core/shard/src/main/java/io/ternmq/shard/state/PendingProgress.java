@@ -108,7 +108,7 @@ public final class PendingProgress {
         QueueClaim claim = claims.find(group, topic, queueId);
         LeasedQueue leases = leased.get(new Key(group, topic, queueId));
         if (leases != null && (claim == null || claim.isLeased())) {
-            return leases.heldCount();
+            return leases.deliveredCount();
         }
         return claim == null ? 0 : Math.max(0, claim.pulledOffset() - Math.max(0, get(group, topic, queueId)));
     }

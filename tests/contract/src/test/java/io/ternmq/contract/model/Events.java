@@ -64,9 +64,19 @@ final class Events extends Part {
         startApplication();
     }
 
+    void loseShard(Account account) throws IOException {
+        stopApplication();
+        Target.Instance operator = run.open(User.OPERATOR);
+        run.server().loseShard();
+        account.checkIncomplete(operator.mq);
+        operator.close();
+        run.server().restartIn(run.server().data());
+        startApplication();
+    }
+
     /** A crash or a backup can lose the last acknowledgements, which an exact model would not survive. */
     private void saveExactModels() throws IOException {
-        if (run.has(Row.LOG_CALLS) || run.has(Row.DEAD_LETTER_CHAIN)) {
+        if (run.has(Row.LOG_CALLS) || run.has(Row.DEAD_LETTER_CHAIN) || run.has(Row.ACCOUNT)) {
             restart();
         }
     }

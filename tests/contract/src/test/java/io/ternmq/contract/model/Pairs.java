@@ -77,6 +77,7 @@ final class Pairs {
                     "it needs a database",
                     Set.of(OUTBOX, POSTGRESQL, MARIADB),
                     Set.of(JOINED, DATABASE_FAILOVER, MIXED_VERSIONS)),
+            new Need("it needs another shard", Set.of(SHARDED), Set.of(Row.SHARD_OUTAGE)),
             new Need("only an outbox keeps messages for a login", Set.of(OUTBOX), Set.of(NEW_LOGIN)),
             new Need("a database has no compaction", Set.of(MEMORY, FILE, SERVER, SHARDED, OUTBOX), Set.of(COMPACTED)),
             new Need(
@@ -112,7 +113,9 @@ final class Pairs {
             Row.STOPPED_GROUP,
             SHORT_RETENTION,
             Row.LOW_DISK,
-            SHORT_RETENTION);
+            SHORT_RETENTION,
+            Row.SHARD_OUTAGE,
+            Row.ACCOUNT);
 
     private final Set<List<Row>> unmet = new HashSet<>();
 

@@ -61,6 +61,7 @@ final class Program implements AutoCloseable {
     private final Events events;
     private @Nullable LogCalls logCalls;
     private @Nullable DeadLetterChain chain;
+    private @Nullable Account account;
     private @Nullable OlderInstance older;
 
     Program(Run run) throws Exception {
@@ -101,6 +102,7 @@ final class Program implements AutoCloseable {
                 Row.NEW_LOGIN,
                 Row.MIXED_VERSIONS,
                 Row.RESTORE,
+                Row.SHARD_OUTAGE,
                 Row.SITE_SWITCH);
         List<Row> favoured = new ArrayList<>();
         for (Row row : rows) {
@@ -193,6 +195,8 @@ final class Program implements AutoCloseable {
             case DEAD_LETTER_CHAIN ->
                 List.of(() -> Objects.requireNonNull(chain).callSeveral());
             case LOG_CALLS -> List.of(() -> Objects.requireNonNull(logCalls).callSeveral());
+            case ACCOUNT -> List.of(() -> Objects.requireNonNull(account).change());
+            case SHARD_OUTAGE -> List.of(afterSend(() -> events.loseShard(Objects.requireNonNull(account))));
             case STORED_QUOTA -> List.of(afterSend(this::checkQuota), afterSend(quotas::shrink));
             case RATE_QUOTA -> List.of(this::sendThrottled);
             case SECOND_TEAM -> List.of(afterSend(secondTeam::work));
@@ -217,12 +221,16 @@ final class Program implements AutoCloseable {
         }
         logCalls = run.has(Row.LOG_CALLS) ? new LogCalls(run) : null;
         chain = run.has(Row.DEAD_LETTER_CHAIN) ? new DeadLetterChain(run) : null;
+        account = run.has(Row.ACCOUNT) ? new Account(run) : null;
         for (Step step : steps) {
             run.random.setSeed(step.seed);
             run.focusOn(step.row);
             List<Action> actions = actions(step.row);
             (step.isFirst ? actions.get(0) : run.pick(actions)).run();
             assertThat(run.model.violations()).as("after %s", step).isEmpty();
+            if (account != null) {
+                account.check(step);
+            }
         }
         run.focusOn(null);
         finish();

@@ -63,6 +63,8 @@ enum Row {
     /** Reads, resets, purges, lookups and schedules. */
     LOG_CALLS(Kind.GROUP, Feature.TIMED_PAUSE),
 
+    /** Acknowledgements, retries and retried dead letters of one group, whose record is checked after every step. */
+    ACCOUNT(Kind.GROUP),
     STORED_QUOTA(Kind.CLIENT),
     RATE_QUOTA(Kind.CLIENT),
     /** The application has a provider's tokens, and the rights and quotas of its subgroup there. */
@@ -74,6 +76,8 @@ enum Row {
     CRASH(Kind.EVENT),
     RESTART(Kind.EVENT),
     RESTORE(Kind.EVENT),
+    /** A shard has no leader while an operator plans a deletion. */
+    SHARD_OUTAGE(Kind.EVENT),
     /** A standby follows the continuous backup, and replaces the server. */
     SITE_SWITCH(Kind.EVENT),
     COPY(Kind.EVENT),

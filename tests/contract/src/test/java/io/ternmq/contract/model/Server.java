@@ -7,6 +7,7 @@ import io.ternmq.backup.standby.Promotion;
 import io.ternmq.backup.standby.Standby;
 import io.ternmq.contract.Link;
 import io.ternmq.fixtures.FreePorts;
+import io.ternmq.server.ShardOutages;
 import io.ternmq.server.TernServer;
 import io.ternmq.server.cli.InProcessTern;
 import io.ternmq.server.settings.EngineSettings;
@@ -235,6 +236,11 @@ final class Server implements AutoCloseable {
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> standby.step() >= 0 && condition.getAsBoolean());
+    }
+
+    /** Leaves the last shard without a leader, until the next restart. */
+    void loseShard() {
+        ShardOutages.begin(server, shardCount() - 1);
     }
 
     /** Stops the server, and starts it on a directory, which may be the same. */

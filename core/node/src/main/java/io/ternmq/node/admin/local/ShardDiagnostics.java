@@ -74,7 +74,7 @@ public final class ShardDiagnostics {
 
     /** Returns the age of the group's next message; 0 if there is none. */
     public long waitingMs(PartitionOffsets offsets) {
-        return service.consumption().waitingMs(offsets);
+        return service.consumption().owed("", offsets).ageMs();
     }
 
     public double deliveredPerSecond(String group, Collection<String> topics) {
