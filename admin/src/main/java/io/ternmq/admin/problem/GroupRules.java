@@ -268,7 +268,7 @@ public final class GroupRules {
                 RetentionRules.describe(waiting) + ", which retention therefore keeps; the oldest is in "
                         + waiting.topic();
             case TOPIC_BLOCKED ->
-                "sends are rejected to " + waiting.topic() + ", and to any other topic with a large backlog, because "
+                "sends are rejected to " + RetentionRules.blockedTopics(waiting) + ", because "
                         + RetentionRules.describe(waiting);
             case DEAD_LETTERS -> group + " has " + count(waiting, "dead letter");
             case UNDECIDED_TRANSACTIONS -> "several checks have left " + count(waiting, "transaction") + " pending";

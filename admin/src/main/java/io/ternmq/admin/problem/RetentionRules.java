@@ -23,6 +23,8 @@ public final class RetentionRules {
     /** Stands for MQTT's sessions wherever a group is named. */
     public static final String SESSIONS = "TERN_MQTT";
 
+    private static final String RETRIES = "%RETRY%";
+    private static final String DEAD_LETTERS = "%DLQ%";
     private static final int LOSSES_MAX = GroupRules.GROUPS_MAX;
     private static final int LOGGED_MAX = 20;
     private static final long KIB = 1_024;
@@ -34,7 +36,7 @@ public final class RetentionRules {
      *
      * @param group the group that holds the oldest of them; null if they precede the start of every group
      * @param ageMs the age of the oldest
-     * @param blocksSends whether the topic rejects sends because of them
+     * @param blocksSends whether the topics that feed them reject sends
      * @param session the client id of the holder, if the group is {@link #SESSIONS} and it is known
      */
     public record OverdueBacklog(
@@ -69,9 +71,15 @@ public final class RetentionRules {
             return new OverdueBacklog(group, topic, messages, bytes, ageMs, true, session);
         }
 
-        /** Returns the reason for rejecting a send to the topic. */
-        public String rejection(String shortage) {
-            return "the topic '" + topic + "' rejects sends, because " + shortage + " and " + describe(affected())
+        /** Returns whether these are dead letters that wait for an operator. They are a problem of their own. */
+        public boolean isUnresolved() {
+            return RetentionRules.isUnresolved(affected());
+        }
+
+        /** Returns the reason for rejecting a send to a topic that feeds this backlog. */
+        public String rejection(String blockedTopic, String shortage) {
+            return "the topic '" + blockedTopic + "' rejects sends, because " + shortage + " and "
+                    + describe(affected())
                     + "; "
                     + GroupRules.problem(ProblemKind.TOPIC_BLOCKED, affected()).remedy();
         }
@@ -147,11 +155,32 @@ public final class RetentionRules {
                 .toList());
     }
 
+    /** Returns the group whose retries or dead letters a topic has; null for any other topic. */
+    public static @Nullable String owner(String topic) {
+        String prefix = topic.startsWith(RETRIES) ? RETRIES : DEAD_LETTERS;
+        return topic.startsWith(prefix) ? topic.substring(prefix.length()) : null;
+    }
+
+    private static boolean isUnresolved(AffectedMessages held) {
+        return (DEAD_LETTERS + held.group()).equals(held.topic());
+    }
+
+    /** Says which topics a backlog blocks. */
+    static String blockedTopics(AffectedMessages held) {
+        String owner = owner(String.valueOf(held.topic()));
+        return owner == null
+                ? held.topic() + ", and to any other topic with a large backlog"
+                : "the topics that '" + NameEscaping.unescapeGroup(owner) + "' consumes";
+    }
+
     /** Gives a backlog that no group holds its own remedy. */
     static HealthProblem withHolder(HealthProblem problem, AffectedMessages held) {
         if (held.group() == null) {
             return problem.withRemedy(
                     "run 'tern group reset GROUP --topic TOPIC --to earliest', or 'tern topic purge TOPIC'");
+        }
+        if (isUnresolved(held)) {
+            return problem.withRemedy("run 'tern dlq retry GROUP --all' or 'tern dlq purge GROUP', or add space");
         }
         return SESSIONS.equals(held.group())
                 ? problem.withRemedy(
@@ -168,6 +197,9 @@ public final class RetentionRules {
         }
         if (held.session() != null) {
             return "the MQTT session '" + held.session() + "' holds back " + size;
+        }
+        if (isUnresolved(held)) {
+            return "the unresolved dead letters of the group '" + NameEscaping.unescapeGroup(group) + "' keep " + size;
         }
         return group.equals(SESSIONS)
                 ? "MQTT sessions have not received " + size

@@ -83,7 +83,7 @@ final class RetentionTask {
         this.compaction = compaction;
         this.listener = listener;
         this.holds = new GroupHolds(log, state, progress);
-        this.backlogs = new OverdueBacklogs(log);
+        this.backlogs = new OverdueBacklogs(log, holds);
         this.expired = new ExpiredCounts(log.queues(), holds, listener::messagesExpired);
         this.expiry = new Expiry(
                 log, state, settings.segmentBytes(), clockJumps::agesAt, holds, backlogs, expired, compaction);
@@ -173,7 +173,7 @@ final class RetentionTask {
 
     /** Submits commands for the steps that are due, and returns their count. */
     int decide(long nowMs, Consumer<Command> executor) {
-        if (pressure.observe(nowMs) && isPerTopic) {
+        if (pressure.observe(nowMs) && (isPerTopic || expiry.isWatching())) {
             expiry.surveyNow();
         }
         if (nowMs < nextMs && nowMs < cleaner.nextMs() && !expiry.isDue(nowMs)) {
@@ -184,20 +184,23 @@ final class RetentionTask {
             return 0;
         }
         holdsPollMs = 0;
-        if (!reclaimer.isBusy() && RetentionHold.isActive(state, log, nowMs)) {
-            nextMs = nowMs + INTERVAL_MS;
-            expiry.postpone(nextMs);
-            cleaner.postpone(nextMs);
-            return 0;
-        }
         commandCount = 0;
         Consumer<Command> counting = command -> {
             commandCount++;
             executor.accept(command);
         };
         expiry.updateHeld(nowMs);
+        if (!reclaimer.isBusy() && RetentionHold.isActive(state, log, nowMs)) {
+            nextMs = nowMs + INTERVAL_MS;
+            cleaner.postpone(nextMs);
+            if (!expiry.isWatching()) {
+                expiry.surveyNow();
+            }
+            boolean _ = expiry.decide(nowMs, false, counting);
+            return commandCount;
+        }
         restartIfChanged();
-        boolean isSurveyed = expiry.decide(nowMs, counting);
+        boolean isSurveyed = expiry.decide(nowMs, true, counting);
         restartIfChanged();
         if (isSurveyed) {
             reclaimer.onSurveyed();

@@ -16,6 +16,7 @@ import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.retention.ExpiredCounts;
 import io.ternmq.shard.retention.HeldTopics;
 import io.ternmq.shard.state.GroupRows;
+import io.ternmq.shard.state.RetentionHold;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.List;
@@ -132,7 +133,7 @@ class HeldBacklogTest {
         shard.<Long>ask(outcome ->
                 StateCommand.read(outcome, decision -> FirstStarts.askForOffset(decision, "billing", "orders", 0)));
         outliveRetention();
-        disk.capacity(disk.usedBytes() + shard.log().reservedBytes() + 200_000);
+        shard.leaveHeadroom(disk, 200_000);
         shard.run(MINUTE_MS);
         assertThat(shard.read("orders")).hasSize(200);
         assertThat(shard.shard().overdue()).isEmpty();
@@ -261,7 +262,7 @@ class HeldBacklogTest {
         fill("small", 2);
         outliveRetention();
 
-        disk.capacity(disk.usedBytes() + shard.log().reservedBytes() + 200_000);
+        shard.leaveHeadroom(disk, 200_000);
         shard.run(3 * RetentionSimulation.SERVER_MS);
 
         assertThat(shard.read("orders")).hasSize(200);
@@ -273,6 +274,50 @@ class HeldBacklogTest {
         disk.capacity(Long.MAX_VALUE / 2);
         shard.run(MINUTE_MS);
         assertThat(shard.shard().overdue()).hasSize(2).noneMatch(OverdueBacklog::blocksSends);
+    }
+
+    @Test
+    void aRestoresHoldDeletesNothingAndStillBeginsAndEndsABlock() {
+        reset("billing", "orders", 0);
+        reset("shipping", "clicks", 0);
+        long untilMs = shard.clock.time() + 24 * 60 * MINUTE_MS;
+        shard.<Long>ask(outcome -> StateCommands.put(RetentionHold.UNTIL_MS, untilMs, outcome));
+        fill("clicks", 200);
+        fill("orders", 200);
+        shard.run(MINUTE_MS);
+        fill("clicks", 50);
+        reset("shipping", "clicks", 250);
+        shard.run(2 * RetentionSimulation.SERVER_MS);
+
+        shard.leaveHeadroom(disk, 200_000);
+        shard.run(MINUTE_MS / 2);
+        assertThat(shard.sendAsClient("orders", "new").detail).contains("'billing'");
+        assertThat(shard.sendAsClient("clicks", "new").stored).isTrue();
+
+        reset("billing", "orders", 200);
+        shard.run(2_000);
+        shard.run(1_000);
+        assertThat(shard.sendAsClient("orders", "new").stored).isTrue();
+
+        reset("billing", "orders", 0);
+        shard.run(25 * 60 * MINUTE_MS);
+        assertThat(shard.read("orders")).as("after a reset during the hold").hasSize(201);
+        assertThat(shard.read("clicks")).hasSizeLessThan(100);
+    }
+
+    @Test
+    void aBlockOutlastsAShardThatDoesNotRespond() {
+        fill("orders", 200);
+        reset("billing", "orders", 1);
+        outliveRetention();
+        shard.leaveHeadroom(disk, 200_000);
+        shard.run(MINUTE_MS);
+
+        shard.shard().setPeerGroups(known -> CompletableFuture.failedFuture(new IllegalStateException("no leader")));
+        reset("billing", "orders", 2);
+        shard.run(MINUTE_MS);
+
+        assertThat(shard.sendAsClient("orders", "new").detail).contains("'billing'");
     }
 
     @Test

@@ -37,6 +37,7 @@ import io.ternmq.shard.command.AppendCommand;
 import io.ternmq.shard.command.AppendRule;
 import io.ternmq.shard.command.AwaitMessages;
 import io.ternmq.shard.command.Command;
+import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.PollOutcome;
@@ -182,6 +183,15 @@ final class ShardFixture implements AutoCloseable {
                     log.log(),
                     new TopicPut(topic, IntStream.range(0, topic.queueCount()).toArray()));
         }
+    }
+
+    /** Leaves this much for sends. A low disk first makes the log preallocate its indexes. */
+    void leaveHeadroom(FaultyDisk disk, long bytes) {
+        disk.capacity(disk.usedBytes() + commitLog.reservedBytes() + (12 << 20));
+        topic("preallocating", 1);
+        run(1_000);
+        delete("preallocating");
+        disk.capacity(disk.usedBytes() + commitLog.reservedBytes() + bytes);
     }
 
     void finalizeUpgrade() {
@@ -394,6 +404,21 @@ final class ShardFixture implements AutoCloseable {
         Topic known = Objects.requireNonNull(shard.catalog().topic(topic), topic);
         Sent sent = new Sent(known.queueNo(queueId), message(topic, queueId, body, properties));
         assertThat(shard.submit(sent)).isTrue();
+        return sent;
+    }
+
+    /** Sends as a client does, whom a blocked topic rejects. */
+    Sent sendAsClient(String topic, String body) {
+        Topic known = Objects.requireNonNull(shard.catalog().topic(topic), topic);
+        Sent sent = new Sent(known.queueNo(0), message(topic, 0, body, Map.of())) {
+            @Override
+            protected boolean isAdmitted(Decision decision) {
+                decision.forbidMessagesIfBlocked(topic);
+                return true;
+            }
+        };
+        assertThat(shard.submit(sent)).isTrue();
+        work();
         return sent;
     }
 
@@ -710,6 +735,8 @@ final class ShardFixture implements AutoCloseable {
         @Nullable
         ErrorCode errorCode;
 
+        String detail = "";
+
         Sent(int queueNo, EncodedMessage... messages) {
             super(queueNo, messages);
         }
@@ -724,8 +751,9 @@ final class ShardFixture implements AutoCloseable {
         }
 
         @Override
-        protected void onRejected(ErrorCode reason, String detail) {
+        protected void onRejected(ErrorCode reason, String why) {
             errorCode = reason;
+            detail = why;
         }
     }
 

@@ -320,6 +320,11 @@ public final class JdbcEngine implements Engine {
                         retention.enforce(lease, checkpointing, background);
                         background.disconnect();
                     }));
+            every(settings.heartbeat(), () -> {
+                if (retentionStatus.isAnyBlocked()) {
+                    background.execute(() -> retention.recount(lease, background));
+                }
+            });
         }
         refreshRetentionStatus();
         every(RETENTION_EVERY, this::refreshRetentionStatus);

@@ -49,6 +49,7 @@ final class JdbcRetention {
      */
     private static final long CLEANUP_COST_FACTOR = 50;
 
+    private static final long RECOUNT_COST_FACTOR = 10;
     private static final long DEAD_PROCESS_MS = Duration.ofDays(1).toMillis();
 
     private final Dialect dialect;
@@ -58,6 +59,8 @@ final class JdbcRetention {
     private final TopicExpiry topics;
     private final LongSupplier nanoTime;
     private final DutyCycle cleanups = new DutyCycle(CLEANUP_COST_FACTOR);
+    private final DutyCycle recounts = new DutyCycle(RECOUNT_COST_FACTOR);
+    private long nextRecountNanos;
 
     /** The earliest time for the next cleanup. Confined to the thread that holds the connection. */
     private long nextCleanupNanos;
@@ -79,6 +82,7 @@ final class JdbcRetention {
         this.topics = new TopicExpiry(stored, nanoTime);
         this.nanoTime = nanoTime;
         this.nextCleanupNanos = nanoTime.getAsLong();
+        this.nextRecountNanos = nextCleanupNanos;
     }
 
     /**
@@ -104,6 +108,25 @@ final class JdbcRetention {
         } catch (TernMQException | CompletionException e) {
             LOG.info("Failed to delete old messages, retrying later: {}", e.getMessage());
         }
+    }
+
+    /** Counts the overdue backlogs between two turns, so that a block ends soon after its cause. */
+    void recount(RetentionLease lease, Session background) {
+        long beganNanos = nanoTime.getAsLong();
+        if (beganNanos - nextRecountNanos < 0) {
+            return;
+        }
+        try {
+            if (background.call("reading the retention lease", lease::wasLastHolder)) {
+                pendingTopics.addAll(background
+                        .call("counting overdue messages", pinned::survey)
+                        .due());
+            }
+        } catch (TernMQException e) {
+            LOG.debug("Failed to count overdue messages, retrying later: {}", e.getMessage());
+        }
+        long endNanos = nanoTime.getAsLong();
+        nextRecountNanos = endNanos + recounts.pauseAfter(endNanos - beganNanos);
     }
 
     /** Applies per-topic retention. Topics left over from the previous round come first, so that none is starved. */

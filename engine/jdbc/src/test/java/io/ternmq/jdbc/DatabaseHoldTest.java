@@ -15,6 +15,7 @@ import io.ternmq.UnavailableException;
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.jdbc.retention.RetentionLease;
+import io.ternmq.jdbc.retention.TopicBlockedException;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.runtime.EngineMQ;
@@ -185,6 +186,48 @@ class DatabaseHoldTest {
                 assertThat(mq.send(order).offset()).isEqualTo(5);
                 await().atMost(MINUTE).ignoreExceptions().until(() -> other.send(order) != null);
             }
+        }
+    }
+
+    @OnEachDatabase
+    void oldDeadLettersAndManySmallBacklogsBlockTheTopicsThatFeedThem(DatabaseKind kind) {
+        List<String> small = List.of("small1", "small2", "small3");
+        try (var rig = new RetentionRig(kind, "feeding_")) {
+            try (TernMQ mq = rig.open("retention.overdue-size", "5KiB")) {
+                send(mq, "mails", 6);
+                try (Receiver receiver = mq.receiver("mailer", "mails").open()) {
+                    for (int i = 0; i < 6; i++) {
+                        receiver.receive(1, MINUTE, MINUTE).get(0).deadLetter();
+                    }
+                }
+                for (String topic : small) {
+                    send(mq, topic, 2);
+                    mq.admin().reset("forgotten", topic, Instant.EPOCH);
+                }
+            }
+            rig.pass(10);
+
+            try (TernMQ mq = rig.open()) {
+                assertThatThrownBy(() -> mq.send(Message.to("mails")))
+                        .hasMessageContainingAll("'mails'", "dead letters", "'mailer'");
+                assertThat(problems(mq, ProblemKind.TOPIC_BLOCKED))
+                        .map(HealthProblem::subject)
+                        .containsExactlyInAnyOrder("mailer", "forgotten");
+                assertThat(small).filteredOn(topic -> !isAccepted(mq, topic)).hasSize(1);
+
+                mq.admin().deadLetters("mailer").purge();
+                rig.recount();
+                await().atMost(MINUTE).until(() -> isAccepted(mq, "mails"));
+            }
+        }
+    }
+
+    private static boolean isAccepted(TernMQ mq, String topic) {
+        try {
+            mq.send(Message.to(topic));
+            return true;
+        } catch (TopicBlockedException blocked) {
+            return false;
         }
     }
 

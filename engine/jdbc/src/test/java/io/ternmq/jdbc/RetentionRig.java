@@ -67,6 +67,13 @@ final class RetentionRig implements AutoCloseable {
                 .join();
     }
 
+    /** Does what the holder of the lease does at each heartbeat while a topic is blocked. */
+    void recount() {
+        var lease = new RetentionLease(new RetentionRows(dialect, WEEK), "test", Map.of(), true);
+        CompletableFuture.runAsync(() -> retention.recount(lease, background), background::execute)
+                .join();
+    }
+
     /** Lets at least this many days pass, with a turn whenever a log table is due. */
     void pass(int days) {
         for (long hours = 0; hours < days * 24L; hours += STEP.toHours()) {

@@ -60,7 +60,7 @@ export default {
   'messages-expiring': ['未消费的消息即将过期', '保留上限将删除消费组尚未消费的消息', '增加消费者，或提高、取消该上限'],
   'messages-expired': ['未消费的消息已被删除', '该消费组再也收不到这些消息', '提高或取消保留上限；tern restore --topic 可以从备份取回这些消息'],
   'backlog-overdue': ['堆积超过保留时间', '主题会持续增长，空间不足时将拒绝发送', '消费这些消息，或运行 tern group delete GROUP 或 tern group remove-topic GROUP TOPIC'],
-  'topic-blocked': ['主题拒绝发送', '发往该主题的消息会被拒绝', '消费这些消息，运行 tern group delete GROUP 或 tern group remove-topic GROUP TOPIC，或增加空间'],
+  'topic-blocked': ['主题拒绝发送', '发往该主题的消息会被拒绝', '消费这些消息，运行 tern group delete GROUP 或 tern group remove-topic GROUP TOPIC，处理死信，或增加空间'],
   'dead-letters': ['有死信', '这些消息尚未被处理', '用 tern dlq show 查看，然后重试或清空'],
   'problems-omitted': ['问题过多', '问题列表不完整', '删除不再使用的消费组；tern group list 会列出全部消费组'],
   'undecided-transactions': ['事务未决', '这些事务的消息不会被投递', '启动其生产者组的一个生产者，以便提交或回滚'],

@@ -58,6 +58,8 @@ public final class Expiry {
     private static final long OPEN = TopicDeletion.OPEN;
     private static final long INTERVAL_MS = 10_000;
 
+    /** A survey visits every topic. With thousands of them it runs less often, so that its share of the time is bounded. */
+    private static final long INTERVAL_MS_PER_TOPIC = 3;
     /** So that sends resume soon after an operator has ended a hold. */
     private static final long BLOCKED_INTERVAL_MS = 2_000;
 
@@ -89,6 +91,7 @@ public final class Expiry {
     private volatile LongFunction<HeldTopics> sessionHolds = nowMs -> HeldTopics.NONE;
     private HeldTopics held = HeldTopics.NONE;
     private boolean hasOldSessionHolds;
+    private boolean knowsAllGroups;
     private @Nullable PeerCheck peerCheck;
     private volatile @Nullable Survey survey;
     private LogSettings.@Nullable RetentionPolicy surveyedPolicy;
@@ -195,7 +198,7 @@ public final class Expiry {
     }
 
     private boolean isNeeded() {
-        return !backlogs.list().isEmpty()
+        return backlogs.needsSurveys()
                 || audit.hasMovedEntries()
                 || state.topics().hasOwnRetention()
                 || state.hasCleanedTopics()
@@ -248,6 +251,11 @@ public final class Expiry {
                 || (seenVersion != state.topics().retentionVersion() && survey == null && peerCheck == null);
     }
 
+    /** Returns whether surveys are repeated. */
+    public boolean isWatching() {
+        return nextMs != Long.MAX_VALUE;
+    }
+
     /** Returns whether messages are being counted. None may be removed meanwhile. */
     public boolean isSurveying() {
         return survey != null || peerCheck != null;
@@ -285,11 +293,6 @@ public final class Expiry {
         nextMs = 0;
     }
 
-    public void postpone(long untilMs) {
-        seenVersion = state.topics().retentionVersion();
-        nextMs = untilMs;
-    }
-
     /**
      * Lowers a queue's first offset if it is beyond the end of the queue, because it would hide new messages. This
      * happens only if the queue's last messages were lost to corruption. Call before any message is appended.
@@ -309,8 +312,12 @@ public final class Expiry {
         repairs.forEach(repair -> executor.accept(new InternalCommand(decision -> decision.append(repair))));
     }
 
-    /** Submits the commands that are due, and returns whether a survey has just ended. */
-    public boolean decide(long nowMs, Consumer<Command> executor) {
+    /**
+     * Submits the commands that are due, and returns whether a survey has just ended.
+     *
+     * @param deletes false during a restore's hold, when backlogs are only counted
+     */
+    public boolean decide(long nowMs, boolean deletes, Consumer<Command> executor) {
         if (!isDue(nowMs)) {
             return false;
         }
@@ -318,28 +325,33 @@ public final class Expiry {
         if (current == null && peerCheck == null) {
             seenVersion = state.topics().retentionVersion();
         }
-        if (current == null && peerCheck == null && !isActive()) {
+        if (current == null && peerCheck == null && deletes && !isActive()) {
             tallies.clear();
             totals = null;
-            backlogs.update(List.of());
+            backlogs.update(Map.of(), true);
             nextMs = Long.MAX_VALUE;
             return false;
         }
         if (current == null || !current.isDone()) {
             if (current == null) {
-                executor.accept(new InternalCommand(this::begin));
+                executor.accept(new InternalCommand(decision -> begin(decision, deletes)));
             }
             nextMs = nowMs + PAUSE_MS;
             return false;
         }
         survey = null;
-        boolean isCurrent = seenVersion == state.topics().retentionVersion() && surveyedStart == log.startPosition();
+        boolean isCurrent = seenVersion == state.topics().retentionVersion()
+                && surveyedStart == log.startPosition()
+                && current.rules().deletes() == deletes;
         finish(current, executor);
-        nextMs = !isCurrent ? nowMs : nowMs + (backlogs.blocksSends() ? BLOCKED_INTERVAL_MS : INTERVAL_MS);
+        long intervalMs = backlogs.blocksSends()
+                ? BLOCKED_INTERVAL_MS
+                : Math.max(INTERVAL_MS, INTERVAL_MS_PER_TOPIC * tallies.size());
+        nextMs = isCurrent ? nowMs + intervalMs : nowMs;
         return true;
     }
 
-    private void begin(Decision decision) {
+    private void begin(Decision decision, boolean deletes) {
         PeerCheck check = peerCheck == null ? askPeers(decision) : peerCheck;
         if (log.queues().hasPendingRemovals()
                 || (!check.otherGroups().isDone() && decision.nowMs() < check.deadlineMs())) {
@@ -363,6 +375,7 @@ public final class Expiry {
                     new MarkerOutcomes(log.reader()).lookup(scratch));
         }
         Map<String, Hold> owed = owedEverywhere(check);
+        knowsAllGroups = !check.otherGroups().isCompletedExceptionally();
         Map<String, TopicTally> current = new HashMap<>();
         Map<Integer, Long> resized = compaction.takeResizedCounts();
         state.topics().forEach(topic -> {
@@ -384,7 +397,7 @@ public final class Expiry {
 
         surveyedStart = log.startPosition();
         surveyedEnd = log.committedPosition();
-        survey = new Survey(List.copyOf(current.values()), rules(decision, server), source);
+        survey = new Survey(List.copyOf(current.values()), rules(decision, server, deletes), source);
         log.wakeBackground();
     }
 
@@ -457,7 +470,7 @@ public final class Expiry {
     }
 
     /** Returns the retention limits for one pass over all queues. */
-    private Survey.Rules rules(Decision decision, LogSettings.RetentionPolicy server) {
+    private Survey.Rules rules(Decision decision, LogSettings.RetentionPolicy server, boolean deletes) {
         long nowMs = decision.nowMs();
         LongUnaryOperator ageMs = agesAt.apply(nowMs);
         return new Survey.Rules(
@@ -468,7 +481,8 @@ public final class Expiry {
                 holds.retried(nowMs),
                 letters,
                 server,
-                segmentBytes / 4);
+                segmentBytes / 4,
+                deletes);
     }
 
     /** A message expires no earlier than its segment would under the server's retention time. */
@@ -486,7 +500,10 @@ public final class Expiry {
             totals = null;
             return;
         }
-        backlogs.update(done.overdue());
+        backlogs.update(done.overdue(), knowsAllGroups);
+        if (!done.rules().deletes()) {
+            return;
+        }
         List<QueuesTrimmed> records = new ArrayList<>();
         Map<Integer, Long> compactBefore = new HashMap<>();
         executor.accept(new InternalCommand(decision -> {

@@ -24,8 +24,8 @@ final class QueueTally {
     /** The messages before this offset are older than the server's retention time. */
     private long overdueEnd;
 
-    /** The offset whose store time {@link #ages} knows exactly. */
     private long datedOffset = -1;
+    private long datedMs;
 
     private long first;
     private long end;
@@ -225,13 +225,15 @@ final class QueueTally {
         return offset < end ? Math.min(end, markers.skip(offset, isExpired, source)) : offset;
     }
 
-    /** Like {@link #oldestMs}, but exact. */
-    long firstStoredMs(Source source) {
-        if (datedOffset != first) {
-            datedOffset = first;
-            long _ = ages.oldEnd(
-                    first, Math.min(end, first + 1), any -> true, source.log().reader(), source.scratch());
+    /** Returns when a counted message was stored, or {@link AgeSearch#UNKNOWN}. */
+    long storedMs(long offset, Source source) {
+        if (datedOffset != offset) {
+            var search = new AgeSearch(queueNo);
+            long _ = search.oldEnd(
+                    offset, Math.min(end, offset + 1), any -> true, source.log().reader(), source.scratch());
+            datedOffset = offset;
+            datedMs = search.oldestMs();
         }
-        return ages.oldestMs();
+        return datedMs;
     }
 }

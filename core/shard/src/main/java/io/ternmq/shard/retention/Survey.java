@@ -2,9 +2,11 @@ package io.ternmq.shard.retention;
 
 import io.ternmq.admin.problem.RetentionRules;
 import io.ternmq.admin.problem.RetentionRules.OverdueBacklog;
+import io.ternmq.admin.problem.TopicBlocks.Candidate;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.index.Holes;
 import io.ternmq.protocol.attribute.TopicRetention;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.compaction.AgeSearch;
 import io.ternmq.shard.retention.TopicTally.Kind;
 import java.util.ArrayList;
@@ -38,7 +40,7 @@ final class Survey {
     /** For each queue in {@link #ofServer}, the offset from which the server's size limit deletes nothing. */
     private final LongArrayList sparedOffsets = new LongArrayList();
 
-    private final Map<String, OverdueBacklog> overdue = new LinkedHashMap<>();
+    private final Map<String, Candidate> overdue = new LinkedHashMap<>();
 
     private int nextTopic;
     private int nextQueueId;
@@ -77,6 +79,7 @@ final class Survey {
      * @param isExpiredByServer tests whether a store time has expired under the server's retention time
      * @param retried by queue number, the offset from which a topic's own time limit does not apply
      * @param slackBytes by how much the server's size limit may be exceeded, so that it is enforced in large steps
+     * @param deletes false during a restore's hold, when the survey only finds the overdue backlogs
      */
     record Rules(
             long nowMs,
@@ -86,7 +89,8 @@ final class Survey {
             Map<Integer, Long> retried,
             ResolvedLetters letters,
             LogSettings.RetentionPolicy server,
-            long slackBytes) {}
+            long slackBytes,
+            boolean deletes) {}
 
     Survey(List<TopicTally> topics, Rules rules, QueueTally.Source source) {
         this.topics = topics;
@@ -116,9 +120,12 @@ final class Survey {
         return growthBytes;
     }
 
-    /** Returns, for each topic, the messages that are stored only because they have not been consumed. */
-    List<OverdueBacklog> overdue() {
-        return List.copyOf(overdue.values());
+    /**
+     * Returns, by topic, the messages that are stored only because they have not been consumed. Each backlog counts with
+     * the younger messages behind it, because their holder has not consumed them either.
+     */
+    Map<String, Candidate> overdue() {
+        return overdue;
     }
 
     void work() {
@@ -173,7 +180,7 @@ final class Survey {
             unheldEnd = 0;
             dropEnd = topic.followsConsumers() ? unowedEnd(topic, queue) : limitEnd(topic, queue);
         }
-        return queue.drop(dropEnd, retention.bytes(), source);
+        return !rules.deletes() || queue.drop(dropEnd, retention.bytes(), source);
     }
 
     /** Returns the offset before which the queue's messages have expired, whatever its groups have consumed. */
@@ -201,9 +208,12 @@ final class Survey {
         long end = Math.min(unheldEnd, owedOffset(topic, unheldEnd > queue.first() ? unheldEnd : 0));
         String group = hold.group(nextQueueId);
         boolean isGroupAtEnd = hold.offset(nextQueueId) <= Math.max(end, queue.first());
-        holder = isGroupAtEnd ? group : null;
-        // Dead letters are a problem of their own, and a topic may wait for its first group.
-        isHolderKnown = group != null && (isGroupAtEnd || untilConsumed);
+        boolean isUnresolved =
+                !isGroupAtEnd && Names.isDeadLetterTopic(topic.topic().name());
+        holder = isGroupAtEnd
+                ? group
+                : isUnresolved ? Names.groupOf(topic.topic().name()) : null;
+        isHolderKnown = holder != null || (group != null && untilConsumed); // a topic may wait for its first group
 
         long heldMs = rules.held().sinceMs(topic.topic().name());
         if (end > queue.first() && heldMs != Long.MAX_VALUE) {
@@ -238,22 +248,24 @@ final class Survey {
     }
 
     private void countOverdue(TopicTally topic, QueueTally queue) {
-        if (!isHolderKnown || unheldEnd <= queue.first()) {
+        long first = rules.deletes() ? queue.first() : Math.max(queue.first(), dropEnd);
+        if (!isHolderKnown || unheldEnd <= first) {
             return;
         }
         // The marker of a transaction follows the last message that a group has committed.
-        long count = unheldEnd - Holes.skip(source.log().queues(), topic.topic().queueNo(nextQueueId), queue.first());
+        long count = unheldEnd - Holes.skip(source.log().queues(), topic.topic().queueNo(nextQueueId), first);
         if (count > 0) {
-            long storedMs = queue.firstStoredMs(source);
+            long storedMs = queue.storedMs(first, source);
             long ageMs = storedMs == AgeSearch.UNKNOWN ? 0 : rules.ageMs().applyAsLong(storedMs);
             String name = topic.topic().name();
             String session = RetentionRules.SESSIONS.equals(holder)
                     ? rules.held().clientIdOfTopic().apply(name)
                     : null;
+            var backlog = new OverdueBacklog(holder, name, count, queue.averageBytes(count), ageMs, false, session);
             overdue.merge(
                     name,
-                    new OverdueBacklog(holder, name, count, queue.averageBytes(count), ageMs, false, session),
-                    OverdueBacklog::plus);
+                    new Candidate(backlog, queue.averageBytes(queue.end() - first)),
+                    (one, other) -> new Candidate(one.backlog().plus(other.backlog()), one.bytes() + other.bytes()));
         }
     }
 
@@ -271,7 +283,7 @@ final class Survey {
                 .min()
                 .orElse(Long.MAX_VALUE);
         cutEnds = new long[ofServer.size()];
-        done = excessBytes <= rules.slackBytes() || cutMs > rules.nowMs();
+        done = !rules.deletes() || excessBytes <= rules.slackBytes() || cutMs > rules.nowMs();
     }
 
     private void measureCut() {

@@ -4,7 +4,7 @@
  * <pre>
  *   Expiry              deletes messages: it advances the first offsets of queues, by a record
  *     GroupHolds            finds what the groups are still owed, which the server's retention time does not delete
- *     OverdueBacklogs       reports what is kept only for them, and blocks its topics when the disk is low
+ *     OverdueBacklogs       reports what is kept only for them, and blocks what feeds it when the disk is low
  *     Survey (background)   counts each queue's retained bytes, and finds its expired messages
  *   SegmentReclaimer    returns the space
  *     SegmentCleaner        frees one run of segments at a time

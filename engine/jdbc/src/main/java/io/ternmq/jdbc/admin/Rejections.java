@@ -5,6 +5,7 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.TernMQException;
 import io.ternmq.UnsupportedException;
 import io.ternmq.admin.AdminException;
+import io.ternmq.jdbc.retention.TopicBlockedException;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,9 @@ final class Rejections {
         }
         if (failure instanceof InvalidRequestException) {
             return AdminException.invalid(detail);
+        }
+        if (failure instanceof TopicBlockedException) {
+            return new AdminException(AdminException.Kind.READ_ONLY, AdminException.OVER_QUOTA, detail);
         }
         return failure instanceof BusyException
                 ? new AdminException(AdminException.Kind.BUSY, "busy", detail)

@@ -27,6 +27,8 @@ record OverdueRows(Dialect dialect) {
     private static final int LINES_MAX = 5_000;
 
     /**
+     * @param topicId the topic that rejects sends, if the line blocks one
+     * @param topic the topic that stores the messages
      * @param group empty if no group holds the messages
      * @param oldestMs when the oldest was stored
      */
@@ -35,6 +37,10 @@ record OverdueRows(Dialect dialect) {
         OverdueBacklog at(long nowMs) {
             return new OverdueBacklog(
                     group.isEmpty() ? null : group, topic, messages, bytes, Math.max(0, nowMs - oldestMs), blocksSends);
+        }
+
+        Line blocking(int feederId) {
+            return new Line(feederId, topic, group, messages, bytes, oldestMs, true);
         }
 
         Line plus(Line other) {

@@ -1,6 +1,10 @@
 package io.ternmq.jdbc.retention;
 
 import io.ternmq.admin.AuditAdmin;
+import io.ternmq.admin.problem.RetentionRules;
+import io.ternmq.admin.problem.RetentionRules.OverdueBacklog;
+import io.ternmq.admin.problem.TopicBlocks;
+import io.ternmq.admin.problem.TopicBlocks.Candidate;
 import io.ternmq.jdbc.retention.OverdueRows.Line;
 import io.ternmq.jdbc.retention.PartitionHolds.Hold;
 import io.ternmq.jdbc.retention.PartitionSpans.Row;
@@ -39,6 +43,8 @@ public final class PinnedTopics {
 
     private static final long COUNTING_NANOS = Duration.ofSeconds(5).toNanos();
     private static final int PAGE_ENTRIES = 2_000;
+    private static final String CONSUMED = "SELECT DISTINCT g.name, t.name, t.id FROM tern_claim c"
+            + " JOIN tern_grp g ON g.id = c.grp JOIN tern_part p ON p.id = c.part JOIN tern_topic t ON t.id = p.topic";
 
     private final Dialect dialect;
     private final RetentionRows stored;
@@ -48,6 +54,8 @@ public final class PinnedTopics {
 
     /** When this process last found a topic due, by its id. */
     private final Map<Integer, Long> visitedMs = new HashMap<>();
+
+    private record Consumed(String group, String topic, int topicId) {}
 
     /** What holds for all topics in one turn. */
     private record Turn(Map<Integer, Hold> holds, long cutoffMs, long pauseMs, BooleanSupplier hasTime) {
@@ -79,7 +87,6 @@ public final class PinnedTopics {
         Map<Integer, Hold> holds = new PartitionHolds(dialect).find(connection, rows, ofPinnedTopics);
         Map<String, Entry> leftover = tallies(connection);
         long timeMs = stored.timeMs(connection);
-        long bytesMax = stored.overdueBytesMax(connection);
         long newest = spans.newestLog(connection);
         long nowMs = dialect.number(connection, "SELECT $now").orElseThrow();
         long beganNanos = nanoTime.getAsLong();
@@ -100,7 +107,7 @@ public final class PinnedTopics {
             Entry entry = leftover.remove(Integer.toString(topic));
             Map<Integer, OverdueTally> tallies = OverdueTally.parse(entry == null ? "" : entry.value());
             isComplete &= count(connection, parts, tallies, turn);
-            line(parts, tallies, turn, bytesMax).ifPresent(lines::add);
+            line(parts, tallies, turn).ifPresent(lines::add);
             boolean hasWork = parts.stream()
                     .anyMatch(row -> turn.hold(row).offset() > row.part().begin()
                             || (row.isPinnedTo(newest) && messages(tallies, row) == 0));
@@ -108,7 +115,7 @@ public final class PinnedTopics {
                 due.add(topic);
             }
         }
-        new OverdueRows(dialect).replace(connection, lines);
+        new OverdueRows(dialect).replace(connection, withBlocks(connection, lines, nowMs));
         for (Entry entry : leftover.values()) {
             if (turn.hasTime.getAsBoolean()) {
                 entries.delete(connection, TALLIES, entry.name(), entry.version());
@@ -136,7 +143,7 @@ public final class PinnedTopics {
         for (Row row : parts) {
             Hold hold = turn.hold(row);
             OverdueTally tally = tallies.remove(row.part().id());
-            if (!hold.isBacklog()) {
+            if (!hold.isBacklog() && !isUnresolved(row, hold)) {
                 continue;
             }
             tally = tally == null || tally.cutoffMs() > turn.cutoffMs // the retention time was raised
@@ -158,13 +165,26 @@ public final class PinnedTopics {
         return isComplete;
     }
 
+    private static boolean isUnresolved(Row row, Hold hold) {
+        return hold.group() == null
+                && hold.offset() != Long.MAX_VALUE
+                && JdbcNames.isDeadLetterTopic(row.part().partition().topic());
+    }
+
+    private static String holder(Row row, Hold hold) {
+        String group = isUnresolved(row, hold)
+                ? RetentionRules.owner(row.part().partition().topic())
+                : hold.group();
+        return Objects.requireNonNullElse(group, "");
+    }
+
     private static long messages(Map<Integer, OverdueTally> tallies, Row row) {
         OverdueTally tally = tallies.get(row.part().id());
         return tally == null ? 0 : tally.messages();
     }
 
     /** Sums a topic's tallies, under the name of the group that holds most of the messages. */
-    private static Optional<Line> line(List<Row> parts, Map<Integer, OverdueTally> tallies, Turn turn, long bytesMax) {
+    private static Optional<Line> line(List<Row> parts, Map<Integer, OverdueTally> tallies, Turn turn) {
         Map<String, Long> byGroup = new TreeMap<>();
         long messages = 0;
         long bytes = 0;
@@ -172,7 +192,7 @@ public final class PinnedTopics {
         for (Row row : parts) {
             OverdueTally tally = tallies.get(row.part().id());
             if (tally != null && tally.messages() > 0) {
-                byGroup.merge(Objects.requireNonNullElse(turn.hold(row).group(), ""), tally.messages(), Long::sum);
+                byGroup.merge(holder(row, turn.hold(row)), tally.messages(), Long::sum);
                 messages += tally.messages();
                 bytes += tally.bytes();
                 oldestMs = Math.min(oldestMs, tally.oldestMs());
@@ -184,9 +204,41 @@ public final class PinnedTopics {
         String group = Collections.max(byGroup.entrySet(), Map.Entry.comparingByValue())
                 .getKey();
         String topic = parts.get(0).part().partition().topic();
-        boolean isOfClients =
-                !JdbcNames.isOfGroup(topic) && !topic.equals(AuditAdmin.TOPIC) && !topic.equals(JdbcNames.REPLIES);
-        return Optional.of(new Line(
-                parts.get(0).topic(), topic, group, messages, bytes, oldestMs, isOfClients && bytes > bytesMax));
+        return Optional.of(new Line(parts.get(0).topic(), topic, group, messages, bytes, oldestMs, false));
+    }
+
+    /** Returns a line for each topic that must reject sends, and the backlogs that block none. */
+    private List<Line> withBlocks(Connection connection, List<Line> found, long nowMs) throws SQLException {
+        long bytesMax = stored.overdueBytesMax(connection);
+        Map<String, Integer> ids = new HashMap<>();
+        Map<String, Line> byTopic = new HashMap<>();
+        for (Line line : found) {
+            ids.put(line.topic(), line.topicId());
+            byTopic.put(line.topic(), line);
+        }
+        Map<String, List<String>> consumed = new HashMap<>();
+        if (found.stream().mapToLong(Line::bytes).sum() > bytesMax) {
+            for (Consumed each : dialect.query(
+                    connection, CONSUMED, row -> new Consumed(row.getString(1), row.getString(2), row.getInt(3)))) {
+                consumed.computeIfAbsent(each.group, absent -> new ArrayList<>())
+                        .add(each.topic);
+                ids.put(each.topic, each.topicId);
+            }
+        }
+        var blocks = new TopicBlocks(
+                group -> consumed.getOrDefault(group, List.of()),
+                topic -> !topic.equals(AuditAdmin.TOPIC) && !topic.equals(JdbcNames.REPLIES));
+        Map<String, OverdueBacklog> causes = blocks.choose(
+                found.stream()
+                        .map(line -> new Candidate(line.at(nowMs), line.bytes()))
+                        .toList(),
+                bytesMax);
+        Set<String> blocking =
+                causes.values().stream().map(OverdueBacklog::topic).collect(Collectors.toSet());
+        List<Line> lines = new ArrayList<>(found);
+        lines.removeIf(line -> blocking.contains(line.topic()) || line.at(nowMs).isUnresolved());
+        causes.forEach((topic, cause) -> lines.add(
+                Objects.requireNonNull(byTopic.get(cause.topic())).blocking(Objects.requireNonNull(ids.get(topic)))));
+        return lines;
     }
 }

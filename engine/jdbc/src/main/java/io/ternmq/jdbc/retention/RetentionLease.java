@@ -88,6 +88,12 @@ public final class RetentionLease {
         return dialect.update(connection, update, process, NAME) > 0 ? Outcome.ACQUIRED : Outcome.TAKEN;
     }
 
+    /** Returns whether this process has taken the latest turn. */
+    public boolean wasLastHolder(Connection connection) throws SQLException {
+        return dialect.number(connection, "SELECT 1 FROM tern_chore WHERE name = ? AND owner = ?", NAME, process)
+                .isPresent();
+    }
+
     /** Locks out the versions that would empty whole log tables regardless of a topic's own retention. */
     static void requirePerTopic(Connection connection, Dialect dialect) throws SQLException {
         dialect.insertIfAbsent(connection, INSERT, PER_TOPIC);

@@ -1,8 +1,8 @@
 package io.ternmq.jdbc.retention;
 
-import io.ternmq.UnavailableException;
 import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.problem.RetentionRules;
+import io.ternmq.admin.problem.RetentionRules.OverdueBacklog;
 import io.ternmq.jdbc.retention.OverdueRows.Line;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.topic.JdbcTopic;
@@ -20,8 +20,8 @@ public final class RetentionStatus {
     private final Dialect dialect;
     private final OverdueRows overdue;
 
-    /** The reasons for rejecting sends, by topic id. */
-    private volatile Map<Integer, String> blocked = Map.of();
+    /** The backlogs for which sends are rejected, by topic id. */
+    private volatile Map<Integer, OverdueBacklog> blocked = Map.of();
 
     private volatile long timeMs;
 
@@ -32,11 +32,12 @@ public final class RetentionStatus {
         this.timeMs = stored.ownTime().toMillis();
     }
 
-    /** @throws UnavailableException if the topic had too large an overdue backlog at the last refresh */
+    /** @throws TopicBlockedException if the topic fed too large an overdue backlog at the last refresh */
     public void requireNotBlocked(JdbcTopic topic) {
-        String reason = isAnyBlocked() ? blocked.get(topic.id()) : null;
-        if (reason != null) {
-            throw new UnavailableException(reason);
+        OverdueBacklog cause = isAnyBlocked() ? blocked.get(topic.id()) : null;
+        if (cause != null) {
+            throw new TopicBlockedException(
+                    cause.rejection(topic.name(), "the overdue backlogs are over " + RetentionRows.OVERDUE_SIZE));
         }
     }
 
@@ -55,11 +56,9 @@ public final class RetentionStatus {
     }
 
     private void block(List<Line> lines) {
-        String shortage = "it is over " + RetentionRows.OVERDUE_SIZE;
         blocked = lines.stream()
                 .filter(Line::blocksSends)
-                .collect(Collectors.toUnmodifiableMap(
-                        Line::topicId, line -> line.at(line.oldestMs()).rejection(shortage)));
+                .collect(Collectors.toUnmodifiableMap(Line::topicId, line -> line.at(line.oldestMs())));
     }
 
     public List<HealthProblem> problems(Connection connection) throws SQLException {
@@ -67,7 +66,7 @@ public final class RetentionStatus {
         List<Line> lines = overdue.read(connection);
         block(lines);
         List<HealthProblem> problems = new ArrayList<>(RetentionRules.overdue(
-                lines.stream().map(line -> line.at(nowMs)).toList()));
+                lines.stream().map(line -> line.at(nowMs)).distinct().toList()));
         problems.addAll(RetentionRules.lost(new LossRows(dialect).read(connection), nowMs));
         return problems;
     }
