@@ -132,7 +132,8 @@ class AgingDiskTest {
         private void connectHolders() {
             Map<String, String> ofSessions = groupsByTopic(Holder.SESSION);
             Map<String, String> ofPeers = groupsByTopic(Holder.OTHER_SHARD);
-            var held = new HeldTopics(beganMs, topic -> ofSessions.containsKey(topic) ? beganMs : Long.MAX_VALUE, true);
+            var held = new HeldTopics(
+                    beganMs, topic -> ofSessions.containsKey(topic) ? beganMs : Long.MAX_VALUE, ofSessions::get, true);
             shard.shard().setHolds(nowMs -> held);
             shard.shard()
                     .setPeerGroups(known -> arePeersAway
@@ -174,7 +175,7 @@ class AgingDiskTest {
                 assertThat(feed.holder.isAway())
                         .as("%s is rejected: %s", feed, sent.detail)
                         .isTrue();
-                assertThat(sent.detail).contains(feed.holder == Holder.SESSION ? "MQTT" : "'" + feed.group + "'");
+                assertThat(sent.detail).contains("'" + feed.group + "'");
                 return false;
             }
             if (!feed.held().equals(feed.topic)) {
