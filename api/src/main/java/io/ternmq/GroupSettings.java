@@ -7,6 +7,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /**
  * The settings of a consumer group.
@@ -23,6 +24,7 @@ import java.util.Optional;
 public record GroupSettings(
         boolean enabled, boolean ordered, int attempts, List<Duration> retryDelays, Map<String, String> attributes) {
 
+    private static final String TOPICS = "topics";
     private static final String FAIR = "fair.";
     private static final String HEADER = FAIR + "header";
     private static final String WEIGHT = FAIR + "weight";
@@ -77,6 +79,34 @@ public record GroupSettings(
      */
     public GroupSettings retryDelays(List<Duration> delays) {
         return new GroupSettings(enabled, ordered, attempts, delays, attributes);
+    }
+
+    /**
+     * Declares the group for topics, which need not exist yet. They keep every message for the group from now on, even
+     * before its first consumer starts. Where the group has no offset, it starts at the first message, whatever
+     * {@link ConsumerBuilder#startAt} says. A topic that is no longer named keeps its offsets until
+     * {@link Admin#removeTopicFromGroup}.
+     *
+     * @param names at most 100; they replace the earlier ones
+     * @return a modified copy
+     */
+    public GroupSettings topics(List<String> names) {
+        for (String name : names) {
+            if (name.isBlank() || name.contains(",")) {
+                throw new IllegalArgumentException("topic: '" + name + "' (expected: the name of one topic)");
+            }
+        }
+        return attribute(TOPICS, String.join(",", new TreeSet<>(names)));
+    }
+
+    /**
+     * Returns the topics that the group is declared for.
+     *
+     * @return empty if there are none
+     */
+    public List<String> topics() {
+        String names = attributes.getOrDefault(TOPICS, "");
+        return names.isEmpty() ? List.of() : List.of(names.strip().split("\\s*,\\s*", -1));
     }
 
     /**

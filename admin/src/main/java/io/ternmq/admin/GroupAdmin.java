@@ -80,7 +80,7 @@ public interface GroupAdmin {
 
     /**
      * Deletes a group's offsets and leases in one topic, so that the topic no longer keeps messages for it. Throws if
-     * the group does not consume the topic, or {@link #isSubscribed} to it.
+     * the group does not consume the topic, {@link #isSubscribed} to it, or is declared for it.
      *
      * @return the number of messages that the group had not consumed
      */

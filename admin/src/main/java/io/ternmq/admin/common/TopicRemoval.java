@@ -7,11 +7,17 @@ import io.ternmq.admin.GroupAdmin;
 public final class TopicRemoval {
     private TopicRemoval() {}
 
-    /** A member that subscribes to the topic would start it again, and miss or repeat messages. */
+    /** A member or a declaration would start the topic again, and the group would miss or repeat messages. */
     public static void requireUnsubscribed(GroupAdmin groups, String group, String topic) {
         if (groups.isSubscribed(group, topic)) {
             throw AdminException.invalid("group: " + group + " has members that subscribe to " + topic
                     + " (expected: none; stop them first)");
+        }
+        if (AdminException.ifFound(() -> groups.settings(group))
+                .filter(settings -> DeclaredTopics.of(settings.attributes()).contains(topic))
+                .isPresent()) {
+            throw AdminException.invalid("group: " + group + " is declared for " + topic
+                    + " (expected: not; first take it out of the group's topics, as with 'tern group set --topics')");
         }
     }
 

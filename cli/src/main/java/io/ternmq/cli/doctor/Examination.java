@@ -104,7 +104,9 @@ public final class Examination {
                     "groups", "no dead letters, and no backlog older than 5 minutes (1 minute without a consumer)"));
         }
         if (isServer) {
-            attempt(HoldCheck.NAME, () -> HoldCheck.beforeUpgrade(admin).ifPresent(findings));
+            attempt(HoldCheck.NAME, () -> HoldCheck.ofServer(admin, findings));
+        } else {
+            attempt(HoldCheck.NAME, () -> HoldCheck.ofQueue(admin, findings));
         }
         confirm("transaction", Capability.KAFKA_TRANSACTIONS, this::oldestTransaction);
         confirm("backup", Capability.BACKUPS, this::lastBackup);

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
             "With --json it prints an object: group, created, and its settings, named like the options."
         },
         footer = {
-            "  tern group create billing",
+            "  tern group create billing --topics orders,refunds",
             "  tern group create billing --retries 5 --retry-delays 1s,10s,1m",
             "  tern group create reports --rate 100 --byte-rate 1mb"
         })

@@ -3,6 +3,7 @@ package io.ternmq.cli.group;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupAdmin.Backoff;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.common.DeclaredTopics;
 import io.ternmq.cli.argument.Amounts;
 import io.ternmq.cli.command.Lookups;
 import io.ternmq.cli.command.ServerOptions;
@@ -40,6 +41,14 @@ final class GroupOptions {
      * displayed.
      */
     private static final int UNUSED_DELAYS = 2;
+
+    @Option(
+            names = "--topics",
+            paramLabel = "TOPICS",
+            description =
+                    "comma-separated topics that keep every message for the group, even before its first consumer "
+                            + "starts; '' for none")
+    private @Nullable String topics;
 
     @Option(
             names = "--retries",
@@ -112,7 +121,16 @@ final class GroupOptions {
                 isOn("--ordered", ordered),
                 retries == null ? null : Ranges.check("--retries", retries, 0, RETRIES_MAX),
                 retryDelays == null ? null : delays(retryDelays.toLowerCase(Locale.ROOT)),
-                limits.isEmpty() ? null : limits);
+                DeclaredTopics.with(limits.isEmpty() ? null : limits, topicNames()));
+    }
+
+    private @Nullable List<String> topicNames() {
+        if (topics == null) {
+            return null;
+        }
+        return topics.isBlank()
+                ? List.of()
+                : Arrays.stream(topics.split(",", -1)).map(String::strip).toList();
     }
 
     private static void putLimit(Map<String, String> limits, String name, @Nullable Long perSecond) {
@@ -158,6 +176,10 @@ final class GroupOptions {
         Map<String, Object> fields = fields(settings);
         if (!Lookups.hasSettings(admin)) {
             fields.keySet().retainAll(Set.of("retries", "consuming", "ordered"));
+        }
+        List<String> topics = DeclaredTopics.shown(settings.attributes());
+        if (!topics.isEmpty()) {
+            fields.put("topics", String.join(",", topics));
         }
         FairOptions.addFields(fields, settings.attributes());
         return fields;

@@ -5,12 +5,10 @@ import io.ternmq.broker.admin.AdminService;
 import io.ternmq.log.index.Holes;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.node.LocalShard;
-import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;
 import io.ternmq.protocol.state.StateTable;
-import io.ternmq.protocol.state.StateType;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Catalog;
 import io.ternmq.shard.catalog.GroupConfig;
@@ -31,13 +29,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Deletes the groups that Kafka's clients have stopped using, with their offsets. A group stays unless every shard shows
  * that nobody else relies on it. It also stays if its next consumer could not create it again as it is, or if it has a
- * backlog in a topic that keeps messages until they are consumed or for ever. Runs on the
- * metadata shard's leader. Thread-safe.
+ * backlog and has ever committed. Runs on the metadata shard's leader. Thread-safe.
  */
 final class GroupExpiry {
-    /** By group without members: when it was last used, in epoch milliseconds. It may be up to one period earlier. */
-    static final StateType<Long> LAST_USED = StateType.of(StateKind.GROUP_LAST_USED, Long.class);
-
     private static final Logger LOG = LoggerFactory.getLogger(GroupExpiry.class);
     private static final long PERIOD_MS_MAX = TimeUnit.MINUTES.toMillis(10);
     private static final int PERIODS_MIN = 4;
@@ -63,7 +57,7 @@ final class GroupExpiry {
 
     /** Restarts the group's retention time. */
     void noteUse(Decision decision, String group) {
-        StateKey<Long> key = LAST_USED.key(group);
+        StateKey<Long> key = GroupRows.LAST_USED.key(group);
         if (decision.state().table().getOrDefault(key, 0L) + periodMs < decision.nowMs()
                 && decision.state().groups().get(group) != null) {
             note(decision, key, decision.nowMs());
@@ -72,7 +66,7 @@ final class GroupExpiry {
 
     /** Stops the retention time of a group that has members. */
     static void suspend(Decision decision, String group) {
-        decision.delete(LAST_USED.key(group));
+        decision.delete(GroupRows.LAST_USED.key(group));
     }
 
     /** Writes a row that expiry needs. Without room for a new one, the group stays. */
@@ -102,12 +96,11 @@ final class GroupExpiry {
                         .allMatch(queueNo -> decision.nextOffset(queueNo) == 0);
     }
 
-    /** Returns whether the group has not consumed messages that the topic keeps for it without a time limit. */
-    static boolean hasKeptBacklog(LocalShard shard, Decision decision, String group, String name) {
+    /** Returns whether the group has not consumed all messages of the topic. */
+    static boolean hasBacklog(LocalShard shard, Decision decision, String group, String name) {
         Topic topic = decision.state().topics().get(name);
         QueueIndex queues = shard.broker().shard().queues();
         return topic != null
-                && topic.retention().timeMs() == TopicRetention.UNLIMITED
                 && IntStream.range(0, topic.queueCount()).anyMatch(queueId -> {
                     int queueNo = topic.queueNo(queueId);
                     long next = Math.max(
@@ -118,7 +111,7 @@ final class GroupExpiry {
 
     private void expire(AdminService admin) {
         Catalog catalog = shard.broker().catalog();
-        for (StateKey<Long> key : catalog.table().keys(LAST_USED)) {
+        for (StateKey<Long> key : catalog.table().keys(GroupRows.LAST_USED)) {
             String group = key.name(0);
             // The shard's writer decides again, because a client may have returned meanwhile.
             Predicate<Decision> isStillDue = decision ->
@@ -127,7 +120,11 @@ final class GroupExpiry {
             if (!isDue(catalog.table(), catalog.group(group))) {
                 continue;
             }
-            List<String> held = List.copyOf(topics.heldBy(group).keySet());
+            // A group that has never committed cannot return to its backlog.
+            List<String> held = catalog.featureLevel().has(Feature.TEMPORARY_GROUPS)
+                            && topics.offsetSums(group).isEmpty()
+                    ? List.of()
+                    : List.copyOf(topics.heldBy(group).keySet());
             if (allShardsAgree(new ShardOffsets.CheckGroupExpiry(group, false, held))
                     && allShardsAgree(new ShardOffsets.CheckGroupExpiry(group, true, held))
                     && admin.tombstones().deleteGroupIf(group, isStillDue)) {
@@ -150,7 +147,7 @@ final class GroupExpiry {
                 || !table.ids(StateKind.GROUP_MEMBER, group.name()).isEmpty()) {
             return false;
         }
-        Long usedMs = table.get(LAST_USED.key(group.name()));
+        Long usedMs = table.get(GroupRows.LAST_USED.key(group.name()));
         return usedMs != null
                 && shard.broker().shard().retentionAgeMs(usedMs) >= retentionMs + periodMs
                 && shard.timeMs()

@@ -264,8 +264,8 @@ sealed interface ShardOffsets {
                         boolean mayExpire = GroupExpiry.isKafkaOnly(shard, decision, group)
                                 && (topics == null ? decision.progress().topics(group) : topics)
                                         .stream()
-                                                .noneMatch(topic ->
-                                                        GroupExpiry.hasKeptBacklog(shard, decision, group, topic));
+                                                .noneMatch(
+                                                        topic -> GroupExpiry.hasBacklog(shard, decision, group, topic));
                         if (mayExpire && deletesRetryTopic) {
                             decision.requireSpace(Decision.RECORDS_BYTES);
                             decision.state()
@@ -297,7 +297,7 @@ sealed interface ShardOffsets {
             client.submit(
                     StateCommand.write(new LoopCallback<>(client, callback), decision -> {
                         boolean mayExpire = GroupExpiry.isKafkaOnly(shard, decision, group)
-                                && !GroupExpiry.hasKeptBacklog(shard, decision, group, topic);
+                                && !GroupExpiry.hasBacklog(shard, decision, group, topic);
                         if (mayExpire && deletes) {
                             decision.requireSpace(Decision.RECORDS_BYTES);
                             decision.append(new OffsetsDeleted(group, topic));

@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes a Kafka group's offsets in the topics that its members no longer subscribe to, as Kafka does. Otherwise the
- * group would hold those topics for ever. Runs on an admin thread of the metadata shard's leader.
+ * Deletes a Kafka group's offsets in the topics that its members no longer subscribe to, as Kafka does. A backlog
+ * keeps them, because the members that consume it may only be down. Runs on an admin thread of the metadata shard's
+ * leader.
  */
 final class UnsubscribedTopics {
     /** By group and topic. */
@@ -44,8 +45,14 @@ final class UnsubscribedTopics {
 
     /** Returns the sum of the group's offsets in all shards, by each topic that it holds. Throws if a shard is away. */
     Map<String, Long> heldBy(String group) {
+        Map<String, Long> sums = offsetSums(group);
+        table().keys(GroupRows.SUBSCRIPTION, group).forEach(key -> sums.putIfAbsent(key.name(1), 0L));
+        return sums;
+    }
+
+    /** Like {@link #heldBy}, without the topics in which the group has no offset. */
+    Map<String, Long> offsetSums(String group) {
         Map<String, Long> sums = new HashMap<>();
-        table().keys(GroupRows.SUBSCRIPTION, group).forEach(key -> sums.put(key.name(1), 0L));
         askAll(new ShardOffsets.ReadGroupOffsets(group, null, false)).stream()
                 .flatMap(List::stream)
                 .forEach(offset -> sums.merge(offset.topic(), offset.offset(), Long::sum));

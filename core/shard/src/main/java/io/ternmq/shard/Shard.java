@@ -20,6 +20,7 @@ import io.ternmq.log.storage.LogDirectory;
 import io.ternmq.protocol.access.Quotas;
 import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.limit.MemoryAccount;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
@@ -32,6 +33,7 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.command.SubscribedTopics;
 import io.ternmq.shard.dedup.ProducerSequences;
 import io.ternmq.shard.dedup.RetriedSends;
 import io.ternmq.shard.lease.Leases;
@@ -50,6 +52,7 @@ import io.ternmq.shard.transaction.Transactions;
 import io.ternmq.shard.upgrade.Upgrade;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -411,6 +414,13 @@ public final class Shard implements AutoCloseable {
     /** Returns where reads by offset are reported. Thread-safe. */
     public FirstReads firstReads() {
         return loop.firstReads();
+    }
+
+    /** Makes a group hold its topics. If the shard is busy or full, it stores that later. */
+    public void subscribe(Owner owner, String group, Collection<String> topics) {
+        if (!submit(SubscribedTopics.command(group, topics, Outcome.ignored()).ownedBy(owner))) {
+            topics.forEach(topic -> loop.pendingSubscriptions().add(owner, group, topic));
+        }
     }
 
     /** Returns the counts to which everything adds that discards this shard's messages. Thread-safe. */

@@ -33,6 +33,7 @@ import io.ternmq.shard.retention.PeerGroups;
 import io.ternmq.shard.retention.ResolvedLetters;
 import io.ternmq.shard.state.FirstReads;
 import io.ternmq.shard.state.PendingProgress;
+import io.ternmq.shard.state.PendingSubscriptions;
 import io.ternmq.shard.state.ShardState;
 import io.ternmq.shard.tail.QueueWatch;
 import io.ternmq.shard.timer.TimedDelivery;
@@ -389,6 +390,10 @@ final class ShardLoop {
 
     List<OverdueBacklog> overdue() {
         return retentionTask.backlogs().list();
+    }
+
+    PendingSubscriptions pendingSubscriptions() {
+        return progress.subscriptions();
     }
 
     FirstReads firstReads() {

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.admin.problem.RetentionRules;
 import io.ternmq.admin.problem.RetentionRules.OverdueBacklog;
 import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.shard.catalog.GroupConfig;
+import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.FirstStarts;
+import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.command.SubscribedTopics;
@@ -97,6 +100,55 @@ class HeldBacklogTest {
         shard.run(MINUTE_MS);
         assertThat(shard.read("orders")).isEmpty();
         assertThat(shard.read("later")).isEmpty();
+    }
+
+    @Test
+    void aSubscriptionToAFullShardHoldsAndIsStoredLater() {
+        fill("orders", 3);
+        disk.capacity(disk.usedBytes());
+        shard.run(MINUTE_MS);
+        shard.<Boolean>ask(outcome -> SubscribedTopics.command("billing", List.of("orders"), outcome));
+        assertThat(shard.shard().catalog().table().count(GroupRows.SUBSCRIPTION))
+                .isZero();
+
+        disk.capacity(Long.MAX_VALUE / 2);
+        shard.run(MINUTE_MS);
+        shard.restart();
+        outliveRetention();
+
+        assertThat(shard.read("orders")).hasSize(3);
+    }
+
+    @Test
+    void aSubscriptionToABusyShardIsStoredLater() {
+        for (boolean hasRoom = true; hasRoom; ) {
+            hasRoom = shard.shard().submit(StateCommand.read(Outcome.<Boolean>ignored(), _ -> true));
+        }
+
+        shard.shard().subscribe(Owner.SERVER, "billing", List.of("orders"));
+        shard.run(MINUTE_MS);
+
+        assertThat(shard.shard().catalog().table().count(GroupRows.SUBSCRIPTION))
+                .isOne();
+    }
+
+    @Test
+    void aDeclaredGroupHasAnOffsetInEveryQueueFromItsCreationOn() {
+        var group = new GroupConfig(
+                "audit", true, true, false, 1, 16, true, Map.of("topics", "orders, later"), RetryPolicy.CLASSIC);
+        shard.<GroupConfig>ask(outcome -> StateCommands.putGroup(group, outcome));
+        reset("audit", "orders", 1);
+        shard.topic("later", 1);
+        shard.topic("orders", 2);
+        shard.restart();
+
+        assertThat(shard.<List<Long>>ask(outcome -> StateCommands.readProgress(
+                        all -> List.of(
+                                all.get("audit", "orders", 0),
+                                all.get("audit", "orders", 1),
+                                all.get("audit", "later", 0)),
+                        outcome)))
+                .containsExactly(1L, 0L, 0L);
     }
 
     @Test

@@ -237,6 +237,7 @@ final class EmbeddedEngine implements Engine {
                 memberOptions,
                 new EmbeddedMember.Dependencies(access, node.client(), members, decoder));
         List<CompletableFuture<?>> creations = new ArrayList<>();
+        node.onGroup(memberOptions.group());
         creations.add(topics.getOrCreateGroup(memberOptions.group()));
         memberOptions.topics().keySet().forEach(topic -> creations.add(topics.getOrCreate(topic)));
         return Futures.all(creations)

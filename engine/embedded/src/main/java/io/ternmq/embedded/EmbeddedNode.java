@@ -4,6 +4,7 @@ import io.ternmq.ClosedException;
 import io.ternmq.TernMQ;
 import io.ternmq.UnavailableException;
 import io.ternmq.admin.MetricsSnapshot;
+import io.ternmq.admin.common.TemporaryGroups;
 import io.ternmq.backup.BackupSettings;
 import io.ternmq.backup.ShardBackups;
 import io.ternmq.broker.core.Broker;
@@ -13,6 +14,7 @@ import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.ClientLoop;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.broker.schedule.ShardScheduleStore;
+import io.ternmq.node.AbandonedGroups;
 import io.ternmq.node.CallerLoop;
 import io.ternmq.node.LocalShard;
 import io.ternmq.node.Node;
@@ -57,6 +59,7 @@ public final class EmbeddedNode {
     private final boolean isInMemory;
     private final long reserveBytes;
     private final BackupSettings backups;
+    private final TemporaryGroups temporaryGroups;
     private final PerShard<ScheduleService> shardSchedules = new PerShard<>(this::openSchedules);
     private final PerShard<ShardBackups> shardBackups = new PerShard<>(this::openBackups);
 
@@ -67,6 +70,7 @@ public final class EmbeddedNode {
     private volatile @Nullable EmbeddedClient client;
     private @Nullable NodeAdmin admin;
     private boolean isMonitored;
+    private boolean checksGroups;
     private boolean isClosed;
 
     /**
@@ -90,6 +94,7 @@ public final class EmbeddedNode {
         this.isInMemory = dataDirectory == null;
         this.reserveBytes = dataDirectory == null ? 0 : settings.reserveBytes();
         this.backups = settings.backups();
+        this.temporaryGroups = settings.temporaryGroups();
         this.directory = dataDirectory == null ? Path.of("") : dataDirectory;
     }
 
@@ -153,6 +158,7 @@ public final class EmbeddedNode {
             var services = new AdminServices(
                     shardSchedules::of, shardBackups::of, shard -> alerts.apply(shard), NodeSettings.NONE, null, null);
             admin = new NodeAdmin(node(), settings, services);
+            checkGroups(); // an administrator, or a console's consumer, can create a group too
         }
         return admin;
     }
@@ -215,8 +221,23 @@ public final class EmbeddedNode {
         return new ShardBackups(shard, backups, () -> admin().as(AdminCaller.OWNER));
     }
 
-    /** Resumes the stored schedules and the backup schedule, if there are any. */
+    /** Only a queue that has a temporary group pays for the thread that deletes it. */
+    void onGroup(String name) {
+        if (temporaryGroups.isGenerated(name)) {
+            checkGroups();
+        }
+    }
+
+    private synchronized void checkGroups() {
+        if (!checksGroups && !isClosed) {
+            checksGroups = true;
+            AbandonedGroups.start(shard(), temporaryGroups);
+        }
+    }
+
+    /** Resumes the stored schedules, the backup schedule and the checks of temporary groups, if there are any. */
     void startSchedules() {
+        broker.catalog().groups().forEach(group -> onGroup(group.name()));
         if (backups.intervalMs() > 0) {
             shardBackups.of(shard()).schedule(shard().clock().time());
         }

@@ -1,5 +1,6 @@
 package io.ternmq.embedded;
 
+import io.ternmq.admin.common.TemporaryGroups;
 import io.ternmq.admin.text.DurationText;
 import io.ternmq.backup.BackupSettings;
 import io.ternmq.engine.Quantities;
@@ -51,7 +52,8 @@ record EmbeddedSettings(
         boolean acceptCorruption,
         Finalizing finalizing,
         BackupSettings backups,
-        Duration grace) {
+        Duration grace,
+        TemporaryGroups temporaryGroups) {
     enum Finalizing {
         AT_ONCE,
         AFTER_A_WEEK,
@@ -72,7 +74,9 @@ record EmbeddedSettings(
             "backup.interval",
             "backup.keep",
             "backup.rate",
-            "backup.grace");
+            "backup.grace",
+            TemporaryGroups.NAMES,
+            TemporaryGroups.TIMEOUT);
     private static final int PARTITIONS = 4;
     private static final Duration RETENTION = Duration.ofDays(7);
     private static final Duration GRACE = Duration.ofHours(1);
@@ -130,7 +134,8 @@ record EmbeddedSettings(
                         duration(settings, "backup.interval", Duration.ZERO).toMillis(),
                         (int) number(settings, "backup.keep", BackupSettings.KEEP_DEFAULT, 0, BackupSettings.KEEP_MAX),
                         number(settings, "backup.rate", BackupSettings.RATE_DEFAULT, 0, Long.MAX_VALUE)),
-                "0".equals(settings.get("backup.grace")) ? Duration.ZERO : duration(settings, "backup.grace", grace));
+                "0".equals(settings.get("backup.grace")) ? Duration.ZERO : duration(settings, "backup.grace", grace),
+                TemporaryGroups.of(settings));
     }
 
     ShardSettings shard() {

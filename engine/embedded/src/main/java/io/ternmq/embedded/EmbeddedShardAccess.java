@@ -3,13 +3,13 @@ package io.ternmq.embedded;
 import io.ternmq.BusyException;
 import io.ternmq.ClosedException;
 import io.ternmq.admin.problem.LimitKind;
+import io.ternmq.protocol.limit.Owner;
 import io.ternmq.runtime.CallbackThread;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.StateCommand;
 import io.ternmq.shard.command.StateCommands;
-import io.ternmq.shard.command.SubscribedTopics;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -63,7 +63,7 @@ final class EmbeddedShardAccess implements AutoCloseable {
 
     /** Makes a group hold its topics, even if its members never receive. Does not block. */
     void subscribe(String group, Set<String> topics) {
-        submitEventually(SubscribedTopics.command(group, topics, new CommandFuture<>()));
+        shard.subscribe(Owner.SERVER, group, topics);
     }
 
     /** Removes a member from its canary lanes. Never blocks or fails, because a member's close must not. */

@@ -280,6 +280,14 @@ public final class JdbcEngine implements Engine {
                 problems);
         this.outboxParts = new OutboxParts(
                 appending, checkpointing, reading, dialect, topics, consumers, state, failures, nanoTime);
+        if (settings.role() != JdbcSettings.Role.TOOL) {
+            var abandoned = new AbandonedGroupRows(dialect, checkpointing, settings.temporaryGroups());
+            if (!settings.temporaryGroups().isEmpty()) {
+                var _ = checkpointing.run(
+                        "storing the settings of groups", abandoned::storeSettings); // each run repeats it
+            }
+            checkGroupsLater(abandoned);
+        }
         if (options.transactions().isPresent()) {
             String group = options.transactions().get().producerGroup();
             every(
@@ -331,6 +339,21 @@ public final class JdbcEngine implements Engine {
         every(settings.heartbeat(), () -> {
             if (retentionStatus.isAnyBlocked()) {
                 refreshRetentionStatus();
+            }
+        });
+    }
+
+    /** Unlike {@link #every}, it never runs two checks in quick succession after a stall. */
+    private void checkGroupsLater(AbandonedGroupRows abandoned) {
+        schedule(abandoned.period(), () -> {
+            if (!closed.get()) {
+                background.execute(() -> {
+                    try {
+                        abandoned.run(consumers, this::serverAdmin);
+                    } finally {
+                        checkGroupsLater(abandoned);
+                    }
+                });
             }
         });
     }
@@ -601,7 +624,7 @@ public final class JdbcEngine implements Engine {
     public CompletableFuture<Boolean> startedBeforeTopic(String group, String topic, List<Partition> partitions) {
         return partitions.isEmpty()
                 ? topics.getOrCreate(topic).thenApply(created -> true)
-                : consumers.beforeLateStart(topic).thenApply(marked -> false);
+                : consumers.beforeLateStart(group, topic);
     }
 
     @Override

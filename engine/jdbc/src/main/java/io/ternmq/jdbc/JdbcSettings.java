@@ -1,5 +1,6 @@
 package io.ternmq.jdbc;
 
+import io.ternmq.admin.common.TemporaryGroups;
 import io.ternmq.admin.text.DurationText;
 import io.ternmq.admin.text.SizeText;
 import io.ternmq.jdbc.retention.RetentionRows;
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
  *     default
  * @param poll {@code poll}: the maximum interval between polls for new messages, such as {@code 200ms}
  * @param heartbeat {@code beat}: the heartbeat interval, 1 s to 5 s
+ * @param temporaryGroups what to store: the settings of {@link TemporaryGroups} that are given
  * @param role decides this process's part in retention
  * @param moves whether this process moves due messages to the log; false only for an outbox, which relays them instead
  */
@@ -38,6 +40,7 @@ record JdbcSettings(
         Optional<Boolean> truncate,
         Duration poll,
         Duration heartbeat,
+        Map<String, String> temporaryGroups,
         Role role,
         boolean moves) {
 
@@ -57,7 +60,9 @@ record JdbcSettings(
             "retention.overdue-size",
             "retention.method",
             "poll",
-            "beat"));
+            "beat",
+            TemporaryGroups.NAMES,
+            TemporaryGroups.TIMEOUT));
     private static final int PARTITIONS_MAX = 1_024;
     private static final long OVERDUE_BYTES_MIN = 1_024;
 
@@ -77,6 +82,9 @@ record JdbcSettings(
         if (overdueSize != null) {
             explicit.put(RetentionRows.OVERDUE_SIZE, overdueBytes(overdueSize));
         }
+        Map<String, String> temporaryGroups = new HashMap<>(settings);
+        temporaryGroups.keySet().retainAll(Set.of(TemporaryGroups.NAMES, TemporaryGroups.TIMEOUT));
+        var _ = TemporaryGroups.of(temporaryGroups);
         return new JdbcSettings(
                 SchemaNames.checkedPrefix(settings.getOrDefault("prefix", "tern_")),
                 oneOf("schema", settings.getOrDefault("schema", "auto"), "auto", "check")
@@ -89,6 +97,7 @@ record JdbcSettings(
                                 .equals("truncate")),
                 time(settings, "poll", "200ms", Duration.ofMillis(5), Duration.ofMinutes(1)),
                 time(settings, "beat", "5s", Duration.ofSeconds(1), Duration.ofSeconds(5)),
+                Map.copyOf(temporaryGroups),
                 Role.APPLICATION,
                 true);
     }
@@ -103,6 +112,7 @@ record JdbcSettings(
                 truncate,
                 poll,
                 heartbeat,
+                temporaryGroups,
                 newRole,
                 moves);
     }
@@ -117,6 +127,7 @@ record JdbcSettings(
                 truncate,
                 poll,
                 heartbeat,
+                temporaryGroups,
                 role,
                 false);
     }

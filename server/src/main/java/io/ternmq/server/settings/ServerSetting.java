@@ -1,5 +1,6 @@
 package io.ternmq.server.settings;
 
+import io.ternmq.admin.common.TemporaryGroups;
 import io.ternmq.backup.BackupSettings;
 import io.ternmq.cli.text.Quantity;
 import io.ternmq.cli.text.ValueType;
@@ -404,7 +405,8 @@ public final class ServerSetting {
             "kafka.offsets-retention",
             Quantity.time(SECOND_MS, TEN_YEARS_MS),
             "7d",
-            "Time after which an unused group is deleted with its offsets, if only Kafka consumers have used it.");
+            "Time after which an unused group is deleted with its offsets, if only Kafka consumers have used it "
+                    + "and it has no backlog.");
 
     public static final Setting<Long> KAFKA_INITIAL_REBALANCE_DELAY = define(
             "kafka.initial-rebalance-delay",
@@ -827,6 +829,20 @@ public final class ServerSetting {
 
     public static final Setting<Boolean> CREATE_GROUPS =
             define("group.auto-create", new YesNo(), "true", "Whether the first consumer of a group creates it.");
+
+    public static final Setting<String> TEMPORARY_GROUP_NAMES = define(
+            TemporaryGroups.NAMES,
+            new Text(TemporaryGroups::areValid, TemporaryGroups.NAMES_EXPECTED),
+            TemporaryGroups.NAMES_DEFAULT,
+            "Generated names of groups. Such a group is deleted with its backlog once it has been unused for "
+                    + "group.temporary-timeout, unless it has settings or declared topics. Empty for none.");
+
+    public static final Setting<Long> TEMPORARY_GROUP_TIMEOUT = define(
+            TemporaryGroups.TIMEOUT,
+            Quantity.time(TemporaryGroups.TIMEOUT_MIN.toMillis(), TemporaryGroups.TIMEOUT_MAX.toMillis()),
+            TemporaryGroups.TIMEOUT_DEFAULT,
+            "Time after which an unused group holds no messages, if it has a generated name, or if it is a Kafka "
+                    + "group that has never committed.");
 
     public static final Setting<Long> QUEUE_LOCK_TIME = define(
             "group.queue-lock-time",

@@ -1,5 +1,6 @@
 package io.ternmq.server.settings;
 
+import io.ternmq.admin.common.TemporaryGroups;
 import io.ternmq.broker.core.CreationRules;
 import io.ternmq.grpc.GrpcSettings;
 import io.ternmq.log.LogSettings;
@@ -24,6 +25,7 @@ public record ShardPlan(
         ShardSettings storage,
         boolean acceptsDamage,
         CreationRules creation,
+        TemporaryGroups temporaryGroups,
         RemotingSettings remoting,
         boolean isGrpcEnabled,
         GrpcSettings grpc,
@@ -39,6 +41,9 @@ public record ShardPlan(
                 EngineSettings.shard(config),
                 config.get(ServerSetting.ACCEPT_DAMAGE),
                 new CreationRules(config.get(ServerSetting.CREATE_TOPICS), config.get(ServerSetting.CREATE_GROUPS)),
+                new TemporaryGroups(
+                        config.get(ServerSetting.TEMPORARY_GROUP_NAMES),
+                        config.get(ServerSetting.TEMPORARY_GROUP_TIMEOUT)),
                 remoting,
                 config.get(ServerSetting.GRPC_ENABLED),
                 EngineSettings.grpc(config),

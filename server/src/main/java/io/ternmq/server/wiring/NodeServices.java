@@ -19,6 +19,7 @@ import io.ternmq.http.metrics.ProcessMetrics;
 import io.ternmq.http.websocket.MqttWebSockets;
 import io.ternmq.mqtt.MqttServer;
 import io.ternmq.mqtt.MqttSettings;
+import io.ternmq.node.AbandonedGroups;
 import io.ternmq.node.FindConsumedTopics;
 import io.ternmq.node.FindOtherGroups;
 import io.ternmq.node.LocalShard;
@@ -87,6 +88,7 @@ public final class NodeServices implements AutoCloseable {
         Messaging.register(node);
         PermitTransport.register(node);
         node.register(FindOtherGroups.class, FindConsumedTopics.class);
+        AbandonedGroups.register(node);
         PubSub.register(messaging);
         CoordinatedGroups.register(messaging, plan.offsetsRetentionMs(), plan.initialRebalanceDelayMs());
         CoordinatedTransactions.register(messaging, plan.kafkaTransactions());

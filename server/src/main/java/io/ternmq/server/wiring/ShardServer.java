@@ -10,6 +10,7 @@ import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.forward.Forwarder;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.http.api.InitialDefinitions;
+import io.ternmq.node.AbandonedGroups;
 import io.ternmq.node.FindConsumedTopics;
 import io.ternmq.node.FindOtherGroups;
 import io.ternmq.node.LocalShard;
@@ -168,6 +169,7 @@ public final class ShardServer implements AutoCloseable {
         }
         NodeAdmin admin = runtime.services().admin();
         NodePlan node = runtime.plan();
+        AbandonedGroups.start(local, node.firstShard().temporaryGroups());
         if (node.access() == AccessMode.REQUIRED) {
             new FirstAdministrator(node.logins().firstAdministrator(), node.dataDirectory())
                     .createIfAbsent(adminExecutor);

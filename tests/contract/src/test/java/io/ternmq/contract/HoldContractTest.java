@@ -12,7 +12,10 @@ import io.ternmq.StartAt;
 import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
 import io.ternmq.TopicSettings;
+import io.ternmq.admin.AdminException;
+import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.common.UnusedHolders;
 import io.ternmq.admin.problem.ProblemKind;
@@ -32,6 +35,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -77,13 +82,15 @@ class HoldContractTest {
 
     private static TernMQ start(Setup setup) throws Exception {
         return switch (setup) {
-            case MEMORY -> TernMQ.open("mem:");
+            case MEMORY ->
+                TernMQ.at("mem:").set("group.temporary-timeout", "1s").open();
             case SERVER, SHARDS -> {
                 TernServer started = TernServer.start(new SettingsReader()
                         .text("data.dir", folder.resolve(setup.name()).toString(), "test")
                         .text("nameserver.port", "0", "test")
                         .text("broker.port", setup == Setup.SERVER ? "0" : Integer.toString(PORT), "test")
                         .text("server.shards", setup == Setup.SERVER ? "1" : "2", "test")
+                        .text("group.temporary-timeout", "1s", "test")
                         .text("grpc.enabled", "false", "test")
                         .text("mqtt.enabled", "false", "test")
                         .text("http.enabled", "false", "test")
@@ -96,6 +103,7 @@ class HoldContractTest {
                 DatabaseQueue.of(DatabaseKind.valueOf(setup.name()), "held_")
                         .set("poll", "20ms")
                         .set("beat", "1s")
+                        .set("group.temporary-timeout", "1s")
                         .open();
         };
     }
@@ -165,6 +173,77 @@ class HoldContractTest {
         assertThat(found.getFirst().delete(server)).isTrue();
         assertThat(server.groups().use(group + "-forgotten")).isEmpty();
         assertThat(server.groups().use(group + "-returns")).hasSize(1);
+    }
+
+    @OnEachEngine
+    void aDeclaredGroupHoldsAndReceivesEverythingBeforeItsFirstPoll(Setup setup) throws Exception {
+        open(setup);
+        String later = topic + ".later";
+        send(topic, 2);
+        assertThat(admin.configureGroup(group, settings -> settings.topics(List.of(later, topic)))
+                        .topics())
+                .containsExactly(topic, later);
+        assertThat(admin.lag(group, topic).messages()).isEqualTo(2);
+        send(later, 1);
+        admin.deleteTopic(later);
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(() -> admin.putTopic(later, 1)); // once all shards know
+        send(later, 3);
+
+        Set<String> received = ConcurrentHashMap.newKeySet();
+        position(group + "-done", topic, Instant.MAX);
+        applyUntilConsumed();
+        try (var _ = mq.consumer(group)
+                .startAt(StartAt.LATEST)
+                .on(topic, message -> received.add("first " + message.text()))
+                .on(later, message -> received.add("later " + message.text()))
+                .start()) {
+            eventually(() -> assertThat(received)
+                    .containsExactlyInAnyOrder("first m0", "first m1", "later m0", "later m1", "later m2"));
+        }
+
+        eventually(() -> assertThatThrownBy(() -> admin.removeTopicFromGroup(group, topic))
+                .hasMessageContaining("is declared for " + topic));
+        admin.configureGroup(group, settings -> settings.topics(List.of(later)));
+        var _ = admin.removeTopicFromGroup(group, topic);
+        assertThatThrownBy(() -> admin.configureGroup(group, settings -> settings.topics(List.of("a$b"))))
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining("topics: 'a$b'");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMORY", "SHARDS", "POSTGRESQL", "MARIADB"})
+    void aGroupWithAGeneratedNameIsDeletedUnlessItIsUsedOrDeclared(Setup setup) throws Exception {
+        open(setup);
+        String left = "anonymous." + UUID.randomUUID();
+        String live = "live-" + UUID.randomUUID();
+        String declared = "console-consumer-" + NUMBER.get();
+        send(topic, 2);
+        position(group, topic, Instant.EPOCH);
+        for (String name : List.of(left, live, declared)) {
+            admin.configureGroup(name, settings -> settings.topics(List.of(topic)));
+        }
+
+        try (var _ = mq.consumer(live).on(topic, message -> {}).start()) {
+            eventually(() -> assertThat(server.groups().isSubscribed(NameEscaping.escapeGroup(live), topic))
+                    .isTrue());
+            admin.configureGroup(live, settings -> settings.topics(List.of()));
+            // Unlike configureGroup, this does not read the settings again, when the group may be gone.
+            var change = new GroupAdmin.Change(null, null, null, null, null, Map.of("topics", ""));
+            var _ = AdminException.ifFound(() -> server.groups().put(NameEscaping.escapeGroup(left), change));
+
+            eventually(() -> assertThat(groups()).doesNotContain(left));
+            assertThat(groups()).contains(group, live, declared);
+        }
+        eventually(() -> assertThat(groups()).doesNotContain(live));
+        assertThat(groups()).contains(group, declared);
+    }
+
+    private List<String> groups() {
+        return server.groups().allSettings().stream()
+                .map(settings -> NameEscaping.unescapeGroup(settings.name()))
+                .toList();
     }
 
     @OnEachEngine

@@ -12,12 +12,14 @@ import io.ternmq.admin.Page;
 import io.ternmq.admin.Role;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.TopicView;
+import io.ternmq.admin.common.DeclaredTopics;
 import io.ternmq.admin.common.PageSize;
 import io.ternmq.admin.common.SearchRules;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.naming.Names;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -112,13 +114,20 @@ final class GrantChecks {
                     "topics.replace",
                     "topics.growToTotal",
                     "topics.putWithTotal" -> principal.requireManageTopic(name(call));
-            case "groups.put",
-                    "groups.pause",
+            case "groups.put", "groups.replace" -> {
+                principal.requireManageGroup(name(call));
+                Map<String, String> attributes = first instanceof GroupAdmin.Settings settings
+                        ? settings.attributes()
+                        : ((GroupAdmin.Change)
+                                        Objects.requireNonNull(call.arguments().get(1)))
+                                .attributes();
+                DeclaredTopics.of(attributes).forEach(topic -> principal.requireReceive(topic, name(call)));
+            }
+            case "groups.pause",
                     "groups.resume",
                     "groups.delete",
                     "groups.deleteUnused",
                     "groups.remove",
-                    "groups.replace",
                     "members.setMode" -> principal.requireManageGroup(name(call));
             case "groups.removeTopic", "groups.isSubscribed" -> {
                 principal.requireViewGroup(name(call));

@@ -84,7 +84,10 @@ public final class Definitions implements DefinitionRules.Storage {
             check("group " + group.name(), () -> {
                 GroupConfig config = config(group, existing);
                 var _ = GroupRates.of(config);
-                return Attributes.problem(config, existing == null ? Map.of() : existing.attributes());
+                return Attributes.problem(
+                        config,
+                        existing == null ? Map.of() : existing.attributes(),
+                        shard.catalog().featureLevel());
             });
         }
     }

@@ -8,6 +8,7 @@ import io.ternmq.admin.GroupView.TopicProgress;
 import io.ternmq.admin.Owed;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.PartitionOffsets;
+import io.ternmq.admin.common.DeclaredTopics;
 import io.ternmq.admin.common.FairPolicy;
 import io.ternmq.admin.common.GroupPause;
 import io.ternmq.admin.common.TopicRemoval;
@@ -254,6 +255,7 @@ public final class Groups implements GroupAdmin {
         GroupConfig asNew = changed(GroupConfig.of(name), change);
         GroupRates.of(asNew); // throws here, and not on the shard thread
         requireLevelFor(asNew);
+        requireRightsFor(asNew);
         GroupConfig stored = shard.changeGroup(
                 name, outcome -> StateCommands.changeGroup(name, base -> changed(base, change), outcome));
         return view(withRetryTopic(stored), peers.of(List.of(name)), true);
@@ -275,6 +277,11 @@ public final class Groups implements GroupAdmin {
                 && !shard.broker().catalog().featureLevel().has(Feature.TIMED_PAUSE)) {
             throw AdminErrors.illegal("a pause with a duration needs 'tern upgrade finalize' (expected: no duration)");
         }
+    }
+
+    /** A declaration holds a topic as a subscription does, so it needs the same rights. */
+    private void requireRightsFor(GroupConfig group) {
+        DeclaredTopics.of(group.attributes()).forEach(topic -> shard.principal().requireReceive(topic, group.name()));
     }
 
     private static GroupConfig changed(GroupConfig base, Change change) {
@@ -299,6 +306,7 @@ public final class Groups implements GroupAdmin {
      */
     public GroupConfig put(GroupConfig config) {
         requireLevelFor(config);
+        requireRightsFor(config);
         return withRetryTopic(shard.changeGroup(config.name(), outcome -> StateCommands.putGroup(config, outcome)));
     }
 

@@ -50,6 +50,7 @@ public final class Broker implements AutoCloseable {
     private final Readers readers;
     private final PageCache pageCache;
     private final WriteSwitch writes = new WriteSwitch();
+    private final QuietGroups quietGroups = new QuietGroups(this);
     private final Traffic traffic;
     private final GroupThrottles throttles;
     private final TransactionCheckRouter transactionChecks;
@@ -335,6 +336,10 @@ public final class Broker implements AutoCloseable {
 
     public Traffic traffic() {
         return traffic;
+    }
+
+    public QuietGroups quietGroups() {
+        return quietGroups;
     }
 
     public GroupThrottles throttles() {

@@ -90,6 +90,7 @@ public final class ConsumerRules {
      * @throws RejectedException if the name needs a higher feature level
      */
     public @Nullable GroupConfig find(Supplier<Owner> owner, String name) {
+        broker.quietGroups().onUse(name);
         if (!isCoordinator) {
             exemptFromExpiry(name);
         }

@@ -73,7 +73,7 @@ public record GroupUse(Broker broker) {
                 : table.get(GroupRows.UNUSED.key(group));
     }
 
-    private boolean hasMembers(String group) {
+    boolean hasMembers(String group) {
         return broker.membership().isOnline(group)
                 || !broker.membership().pollers().of(group).isEmpty()
                 || broker.coordinatedMembers().count(group) > 0;

@@ -32,7 +32,11 @@ public enum Feature {
     /** Dead letters that are resolved before an older one are marked in bitmaps, so there can be millions. */
     RESOLVED_PAGES(FeatureLevel.V0_6),
     /** Each shard stores since when a group has been unused. An earlier version would not notice its next use. */
-    UNUSED_GROUPS(FeatureLevel.V0_7);
+    UNUSED_GROUPS(FeatureLevel.V0_7),
+    /** A group can be declared for topics. */
+    DECLARED_GROUPS(FeatureLevel.V0_7),
+    /** A group that cannot return loses its holds soon after its last use. */
+    TEMPORARY_GROUPS(FeatureLevel.V0_7);
 
     private final FeatureLevel firstLevel;
 

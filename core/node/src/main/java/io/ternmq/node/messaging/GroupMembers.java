@@ -25,7 +25,6 @@ import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.Topic;
-import io.ternmq.shard.command.Outcome;
 import io.ternmq.shard.command.SubscribedTopics;
 import io.ternmq.shard.delay.DelayLevels;
 import java.util.Collection;
@@ -114,10 +113,7 @@ public final class GroupMembers {
                     member.principal(),
                     group,
                     subscriptions.stream().map(TopicSubscription::topic).toList());
-            // If the shard is too busy, the group holds its topics from its first commit on.
-            var _ = broker.shard()
-                    .submit(SubscribedTopics.command(group, topics, Outcome.ignored())
-                            .ownedBy(owner));
+            broker.shard().subscribe(owner, group, topics);
         }
         return joined.wantsSubscriptions();
     }

@@ -1,5 +1,6 @@
 package io.ternmq.shard.catalog;
 
+import io.ternmq.admin.common.DeclaredTopics;
 import io.ternmq.admin.common.FairAttributes;
 import io.ternmq.admin.common.GroupPause;
 import io.ternmq.protocol.attribute.CleanupPolicy;
@@ -11,6 +12,8 @@ import io.ternmq.protocol.attribute.TopicRetention;
 import io.ternmq.protocol.attribute.TopicSetting;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.receive.Ordering;
+import io.ternmq.protocol.upgrade.Feature;
+import io.ternmq.protocol.upgrade.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,6 +28,7 @@ public final class Attributes {
             GroupRates.BYTES,
             GroupRates.CLIENT_MESSAGES,
             GroupRates.CLIENT_BYTES,
+            DeclaredTopics.ATTRIBUTE,
             Priority.FACTOR,
             Ordering.UNORDERED,
             ShareGroupAttributes.START,
@@ -93,7 +97,10 @@ public final class Attributes {
     }
 
     /** Validates a group's attributes in the same way as a topic's. */
-    public static @Nullable String problem(GroupConfig group, Map<String, String> current) {
+    public static @Nullable String problem(GroupConfig group, Map<String, String> current, FeatureLevel level) {
+        if (group.attributes().containsKey(DeclaredTopics.ATTRIBUTE) && !level.has(Feature.DECLARED_GROUPS)) {
+            return "topics: declaring them for a group needs 'tern upgrade finalize' (expected: none until then)";
+        }
         String problem = firstProblem(group.attributes(), current, Attributes::groupProblem);
         return problem != null ? problem : FairAttributes.problem(group.attributes());
     }
@@ -120,6 +127,9 @@ public final class Attributes {
     private static @Nullable String groupProblem(String name, String value) {
         if (name.equals(Priority.FACTOR)) {
             return Priority.problem(value);
+        }
+        if (name.equals(DeclaredTopics.ATTRIBUTE)) {
+            return DeclaredTopics.problem(value);
         }
         if (name.equals(GroupPause.UNTIL_MS)) {
             return GroupPause.problem(value);

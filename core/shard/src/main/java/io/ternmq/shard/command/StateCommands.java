@@ -164,7 +164,9 @@ public final class StateCommands {
     public static Command removeTopic(String group, String topic, Outcome<OptionalLong> outcome) {
         return StateCommand.write(outcome, d -> {
             boolean hasOffsets = d.progress().topics(group).contains(topic);
-            boolean isHeld = hasOffsets || d.state().table().contains(GroupRows.SUBSCRIPTION.key(group, topic));
+            boolean isHeld = hasOffsets
+                    || d.state().table().contains(GroupRows.SUBSCRIPTION.key(group, topic))
+                    || d.progress().subscriptions().contains(group, topic);
             boolean isConsumed = isHeld || AwaitedTopics.contains(d, group, topic);
             if (!isConsumed && d.state().groups().get(group) == null) {
                 return OptionalLong.empty();
@@ -414,7 +416,8 @@ public final class StateCommands {
         }
         for (GroupConfig group : groups) {
             GroupConfig existing = decision.state().groups().get(group.name());
-            String problem = Attributes.problem(group, existing == null ? Map.of() : existing.attributes());
+            String problem = Attributes.problem(
+                    group, existing == null ? Map.of() : existing.attributes(), decision.featureLevel());
             rejectIfInvalid(problem == null ? null : "group " + group.name() + ": " + problem);
             bytes += HeapBytes.of(group) - HeapBytes.of(existing);
             bytes += existing == null ? HeapBytes.ofTopic(TopicTemplate.retryTopic(group), group.retryQueues()) : 0;
@@ -431,7 +434,10 @@ public final class StateCommands {
             Integer total = totals.get(topic.name());
             var _ = total == null ? putTopic(decision, topic) : TopicTotals.put(decision, topic, total);
         }
-        groups.forEach(group -> decision.ensureTopic(TopicTemplate.retryTopic(group)));
+        for (GroupConfig group : groups) {
+            decision.ensureTopic(TopicTemplate.retryTopic(group));
+            DeclaredOffsets.ofGroup(decision, group).append(); // the new topics could not see the group yet
+        }
     }
 
     /**
@@ -497,9 +503,12 @@ public final class StateCommands {
             rejectIfBeingDeleted(decision, Deletion.Kind.GROUP, config.name());
             rejectIfBeingDeleted(decision, Deletion.Kind.GROUP_WITH_OFFSETS, config.name());
         }
-        rejectIfInvalid(Attributes.problem(config, existing == null ? Map.of() : existing.attributes()));
+        rejectIfInvalid(Attributes.problem(
+                config, existing == null ? Map.of() : existing.attributes(), decision.featureLevel()));
         decision.requireMemory(MemoryUse.METADATA, HeapBytes.of(config) - HeapBytes.of(existing));
+        DeclaredOffsets offsets = DeclaredOffsets.ofGroup(decision, config).admitted();
         decision.state().groups().decidePut(config).ifPresent(record -> append(decision, record));
+        offsets.append();
         return config;
     }
 

@@ -107,7 +107,10 @@ public final class TopicChanges {
 
     /** Creates a topic whatever the limits. */
     static void create(Decision decision, TopicConfig config) {
-        decision.append(TopicPut.of(created(decision, config, mapFor(decision, config))));
+        Topic topic = created(decision, config, mapFor(decision, config));
+        DeclaredOffsets offsets = DeclaredOffsets.ofNewQueues(decision, topic, 0);
+        decision.append(TopicPut.of(topic));
+        offsets.append();
     }
 
     private static Topic created(Decision decision, TopicConfig config, @Nullable PartitionMap map) {
@@ -169,7 +172,11 @@ public final class TopicChanges {
             throw new RejectedException(ErrorCode.TOO_LARGE, "the partitions of '" + topic.name() + "': " + problem);
         }
         decision.requireSpace((long) Decision.RECORDS_BYTES + bytes);
+        DeclaredOffsets offsets = DeclaredOffsets.ofNewQueues(
+                        decision, topic, existing == null ? 0 : existing.queueCount())
+                .admitted();
         decision.append(TopicPut.of(topic));
+        offsets.append();
         return topic;
     }
 

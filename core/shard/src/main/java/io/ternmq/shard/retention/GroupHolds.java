@@ -10,6 +10,7 @@ import io.ternmq.shard.command.Command;
 import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.FirstStarts;
 import io.ternmq.shard.command.InternalCommand;
+import io.ternmq.shard.command.SubscribedTopics;
 import io.ternmq.shard.record.ParkedLeaseState;
 import io.ternmq.shard.state.GroupRows;
 import io.ternmq.shard.state.PendingProgress;
@@ -169,8 +170,11 @@ public final class GroupHolds {
         return firsts;
     }
 
-    /** Forgets the reads of deleted queues, and some of the late starts whose messages are gone. */
+    /** Stores pending subscriptions. Forgets the reads of deleted queues, and late starts whose messages are gone. */
     public void sweep(Consumer<Command> executor) {
+        if (!progress.subscriptions().all().isEmpty()) {
+            executor.accept(new InternalCommand(SubscribedTopics::storePending));
+        }
         progress.firstReads().retain(state.topics()::isLive);
         List<StateKey<Long>> ended = state.table().keys(FirstStarts.TYPE).stream()
                 .filter(key -> {

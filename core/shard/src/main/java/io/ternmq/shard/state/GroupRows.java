@@ -30,6 +30,9 @@ public final class GroupRows {
     /** By group: nobody has used it in this shard after this time, in epoch milliseconds. Every commit ends the row. */
     public static final StateType<Long> UNUSED = StateType.of(StateKind.GROUP_UNUSED, Long.class);
 
+    /** By Kafka group without members: when it was last used, in epoch milliseconds. It may be somewhat earlier. */
+    public static final StateType<Long> LAST_USED = StateType.of(StateKind.GROUP_LAST_USED, Long.class);
+
     /** By group and topic: a member has subscribed, and the group has no offset there yet. */
     public static final StateType<Boolean> SUBSCRIPTION = StateType.of(StateKind.SUBSCRIPTION, Boolean.class);
 
@@ -59,7 +62,7 @@ public final class GroupRows {
             case GroupDeleted deleted -> {
                 List<StateId> ended = new ArrayList<>(table.ids(StateKind.GROUP_MEMBER, deleted.group()));
                 ended.add(new StateId(StateKind.GROUP_STATE, List.of(deleted.group())));
-                ended.add(new StateId(StateKind.GROUP_LAST_USED, List.of(deleted.group())));
+                ended.add(LAST_USED.key(deleted.group()).id());
                 ended.add(KAFKA_ONLY.key(deleted.group()).id());
                 ended.add(UNUSED.key(deleted.group()).id());
                 ended.addAll(table.ids(StateKind.SUBSCRIPTION, deleted.group()));
@@ -99,6 +102,7 @@ public final class GroupRows {
         progress.forEach(action);
         table.ids(StateKind.SUBSCRIPTION)
                 .forEach(id -> action.accept(id.names().get(0), id.names().get(1)));
+        progress.subscriptions().all().keySet().forEach(each -> action.accept(each.group(), each.topic()));
     }
 
     public static boolean hasPendingOffsets(StateTable table, String group) {

@@ -55,7 +55,7 @@ public final class GroupTable {
         }
     }
 
-    void forEach(Consumer<GroupConfig> action) {
+    public void forEach(Consumer<GroupConfig> action) {
         buckets.forEach(groups -> groups.values().forEach(action));
     }
 

@@ -47,6 +47,7 @@ public final class PendingProgress {
     private final Map<Key, Long> growthByTopic = new HashMap<>();
     private final QueueClaims claims;
     private final FirstReads firstReads = new FirstReads();
+    private final PendingSubscriptions subscriptions = new PendingSubscriptions();
     private long growthBytes;
 
     /**
@@ -61,6 +62,11 @@ public final class PendingProgress {
     /** Thread-safe. */
     public FirstReads firstReads() {
         return firstReads;
+    }
+
+    /** Thread-safe. */
+    public PendingSubscriptions subscriptions() {
+        return subscriptions;
     }
 
     /** Returns the next offset that the group will consume, or {@link Progress#NONE}. */
@@ -278,10 +284,12 @@ public final class PendingProgress {
     }
 
     public void discardGroup(String group) {
+        subscriptions.removeGroup(group);
         discard(key -> key.group.equals(group));
     }
 
     public void discard(String group, String topic) {
+        subscriptions.remove(group, topic);
         discard(key -> key.group.equals(group) && key.topic.equals(topic));
     }
 

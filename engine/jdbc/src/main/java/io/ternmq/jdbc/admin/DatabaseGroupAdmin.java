@@ -9,6 +9,7 @@ import io.ternmq.admin.Merges;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.Owed;
 import io.ternmq.admin.Page;
+import io.ternmq.admin.common.DeclaredTopics;
 import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.admin.common.GroupPause;
 import io.ternmq.admin.common.TopicRemoval;
@@ -180,7 +181,15 @@ record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
 
     private void store(String name, Change change) {
         Integer retries = change.retriesMax();
-        context.await(context.parts().topics().putGroup(name, retries == null ? 0 : retries + 1, checked(change)));
+        Group group = context.await(
+                context.parts().topics().putGroup(name, retries == null ? 0 : retries + 1, checked(change)));
+        if (group.attributes().containsKey(DeclaredTopics.ATTRIBUTE)) {
+            context.await(context.parts()
+                    .session()
+                    .run(
+                            "declaring topics",
+                            connection -> new SubscriptionRows(context.parts().dialect()).declare(connection, group)));
+        }
         if (Boolean.FALSE.equals(change.consumeEnabled())) {
             new Heartbeats(context).awaitOtherProcesses("the pause", name);
         }

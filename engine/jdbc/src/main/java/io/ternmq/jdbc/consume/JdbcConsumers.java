@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -161,14 +162,26 @@ public final class JdbcConsumers implements AutoCloseable {
         });
     }
 
-    /** Call before a group without offsets in the topic starts anywhere but at the earliest message. */
-    public CompletableFuture<Void> beforeLateStart(String topic) {
-        return session.run("starting a group in '" + topic + "'", connection -> {
-            new SubscriptionRows(dialect).settle(connection);
+    /**
+     * Call before a group without offsets in the topic starts anywhere but at the earliest message.
+     *
+     * @return whether the group is declared for the topic, and so has started at the earliest message instead
+     */
+    public CompletableFuture<Boolean> beforeLateStart(String group, String topic) {
+        return session.submit("starting a group in '" + topic + "'", connection -> {
+            var subscriptions = new SubscriptionRows(dialect);
+            subscriptions.settle(connection);
+            if (subscriptions
+                    .declared(connection)
+                    .getOrDefault(jdbcTopics.cachedGroupId(group), List.of())
+                    .contains(topic)) {
+                return true;
+            }
             Optional<JdbcTopic> found = jdbcTopics.refresh(connection, topic);
             if (found.isPresent()) {
                 new LateStartRows(dialect).add(connection, found.get());
             }
+            return false;
         });
     }
 
@@ -234,6 +247,11 @@ public final class JdbcConsumers implements AutoCloseable {
             processes.refresh(connection);
             return processes.subscriptions();
         });
+    }
+
+    /** Returns the groups that have a member in any live process. Call on the thread that holds the connection. */
+    public Set<String> liveGroups(Connection connection) throws SQLException {
+        return processes.groups(connection);
     }
 
     /**

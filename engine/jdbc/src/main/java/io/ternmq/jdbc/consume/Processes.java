@@ -291,6 +291,14 @@ final class Processes {
         return lanes(read(connection, nowMs -> {}), group, topic);
     }
 
+    /** Reads the groups that have a member. */
+    Set<String> groups(Connection connection) throws SQLException {
+        return read(connection, nowMs -> {}).stream()
+                .flatMap(row -> row.members().stream())
+                .map(Registration::group)
+                .collect(Collectors.toSet());
+    }
+
     /** Reads when the lease ends of each other live process that has a member of the group. */
     Map<String, Long> otherHeartbeats(Connection connection, @Nullable String group) throws SQLException {
         return read(connection, nowMs -> {}).stream()

@@ -3,6 +3,7 @@ package io.ternmq.jdbc.topic;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ternmq.InvalidRequestException;
+import io.ternmq.admin.common.DeclaredTopics;
 import io.ternmq.admin.common.FairAttributes;
 import io.ternmq.admin.common.GroupPause;
 import io.ternmq.jdbc.sql.Dialect;
@@ -105,13 +106,14 @@ public final class StoredAttributes {
             return FairAttributes.problem(name, value);
         }
         return switch (name) {
+            case DeclaredTopics.ATTRIBUTE -> DeclaredTopics.problem(value);
             case Priority.FACTOR -> Priority.problem(value);
             case Ordering.UNORDERED -> Ordering.problem(value);
             case GroupPause.UNTIL_MS -> GroupPause.problem(value);
             case Group.PAUSED, Group.ORDERED -> value.equals("true") ? null : name + ": " + value + " (expected: true)";
             default ->
-                "attribute: " + name + " (expected: " + Priority.FACTOR + ", " + Ordering.UNORDERED + ", "
-                        + FairAttributes.NAMES + ")";
+                "attribute: " + name + " (expected: " + DeclaredTopics.ATTRIBUTE + ", " + Priority.FACTOR + ", "
+                        + Ordering.UNORDERED + ", " + FairAttributes.NAMES + ")";
         };
     }
 

@@ -1,6 +1,7 @@
 package io.ternmq.http.api;
 
 import io.ternmq.admin.DefinitionAdmin.GroupDefinition;
+import io.ternmq.admin.common.DeclaredTopics;
 import io.ternmq.admin.common.FairAttributes;
 import io.ternmq.admin.common.GroupPause;
 import io.ternmq.http.call.ProblemException;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record GroupEntry(
         @Nullable String name,
+        @Nullable List<String> topics,
         @Nullable Boolean consumeEnabled,
         @Nullable Boolean broadcastEnabled,
         @Nullable Boolean ordered,
@@ -36,8 +38,11 @@ public record GroupEntry(
         }
         Map<String, String> attributes = new TreeMap<>(Objects.requireNonNullElse(group.attributes(), Map.of()));
         attributes.keySet().removeIf(FairAttributes::isPause);
+        List<String> topics = DeclaredTopics.shown(attributes);
+        attributes.remove(DeclaredTopics.ATTRIBUTE);
         return new GroupEntry(
                 group.name(),
+                topics.isEmpty() ? null : topics,
                 null,
                 group.broadcastEnabled(),
                 group.ordered(),
@@ -65,6 +70,6 @@ public record GroupEntry(
                 ordered,
                 retriesMax,
                 retryDelays == null ? retryDelaysMs : GroupResource.GroupBody.delaysMs(retryDelays),
-                attributes);
+                DeclaredTopics.with(attributes, topics));
     }
 }

@@ -7,6 +7,7 @@ import io.ternmq.admin.MemberView;
 import io.ternmq.admin.NumberedOffset;
 import io.ternmq.admin.OffsetAdmin;
 import io.ternmq.admin.Page;
+import io.ternmq.admin.common.DeclaredTopics;
 import io.ternmq.admin.common.FirstItems;
 import io.ternmq.admin.common.KeyChange;
 import io.ternmq.http.call.HttpCall;
@@ -39,15 +40,20 @@ public final class GroupResource {
 
     private GroupResource() {}
 
-    /** A request to create or update a group; omitted properties stay unchanged. */
+    /**
+     * A request to create or update a group; omitted properties stay unchanged.
+     *
+     * @param topics those that the group is declared for
+     */
     public record GroupBody(
             @Nullable Boolean consumeEnabled,
             @Nullable Boolean broadcastEnabled,
             @Nullable Boolean ordered,
             @Nullable Integer retriesMax,
             @Nullable List<String> retryDelays,
+            @Nullable List<String> topics,
             @Nullable Map<String, String> attributes) {
-        static final GroupBody NOTHING = new GroupBody(null, null, null, null, null, null);
+        static final GroupBody NOTHING = new GroupBody(null, null, null, null, null, null, null);
 
         GroupAdmin.Change change() {
             return new GroupAdmin.Change(
@@ -56,7 +62,7 @@ public final class GroupResource {
                     ordered,
                     retriesMax,
                     retryDelays == null ? null : GroupAdmin.Backoff.of(delaysMs(retryDelays)),
-                    attributes);
+                    DeclaredTopics.with(attributes, topics));
         }
 
         static List<Long> delaysMs(List<String> delays) {
@@ -120,7 +126,8 @@ public final class GroupResource {
                 Operation.delete(
                                 GROUP + "/topics/{topic}",
                                 "Deletes a group's offsets in one topic, which then keeps no messages for the group."
-                                        + " Rejected while members subscribe to the topic.")
+                                        + " Rejected while members subscribe to the topic, "
+                                        + "or the group is declared for it.")
                         .requires(RequiredRole.LOGIN)
                         .returns(GroupView.class, (call, admin) -> {
                             var _ = admin.groups().removeTopic(call.path("group"), call.path("topic"));

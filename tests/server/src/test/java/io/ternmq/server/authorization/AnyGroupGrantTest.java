@@ -4,6 +4,7 @@ import static io.ternmq.server.authorization.SecuredServer.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.TernMQ;
 import io.ternmq.protocol.message.OffsetMessageId;
 import io.ternmq.protocol.remoting.PullRequest;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -71,6 +72,19 @@ class AnyGroupGrantTest {
     void disconnect() {
         own.close();
         other.close();
+    }
+
+    @Test
+    void aDeclarationNeedsTheRightOnItsTopic() {
+        other.grant("group", other.group, "manage");
+        try (TernMQ mq = server.client(other.user)) {
+            assertThatThrownBy(() -> mq.admin().configureGroup(other.group, group -> group.topics(List.of(own.topic))))
+                    .hasMessageContainingAll("receive from the topic", own.topic);
+            assertThat(mq.admin()
+                            .configureGroup(other.group, group -> group.topics(List.of(other.topic)))
+                            .topics())
+                    .containsExactly(other.topic);
+        }
     }
 
     @Test

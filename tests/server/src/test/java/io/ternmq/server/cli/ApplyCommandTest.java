@@ -85,6 +85,22 @@ class ApplyCommandTest {
     }
 
     @Test
+    void aGroupIsDeclaredForItsTopics() throws IOException {
+        String text = "topics: [{name: shop.orders}]\ngroups: [{name: shipping, topics: [shop.orders, later]}]\n";
+        apply(text);
+        tern.succeed("pub shop.orders --body first");
+
+        tern.succeed("group describe shipping --json");
+        assertThat(tern.out()).contains("\"lag\":1", "\"topics\":\"later,shop.orders\"");
+        assertThat(apply(text)).contains("nothing to change");
+        assertThat(apply(export(), "--prune")).contains("nothing to change");
+        tern.succeed("group set shipping --topics later");
+        assertThat(tern.out()).contains("topics later,shop.orders -> later");
+        apply("groups: [{name: shipping, topics: []}]");
+        assertThat(export()).doesNotContain("later");
+    }
+
+    @Test
     void eachEditIsAppliedOnceAndOnlyPruningDeletes() throws IOException {
         String empty = export();
         assertThat(apply(DEFINITIONS, "--dry-run"))

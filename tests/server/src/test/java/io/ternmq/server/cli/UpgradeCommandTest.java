@@ -92,6 +92,28 @@ class UpgradeCommandTest {
     }
 
     @Test
+    void theDoctorNamesWhoCeasesToHoldUntilTheUpgradeIsFinalized() {
+        try (var server = ServerFixture.start(folder, "grpc.enabled=false", "feature.level=7")) {
+            var tern = new ServerCommands(server.address());
+            tern.succeed("group create console-consumer-1");
+            tern.succeed("group create console-consumer-2 --retries 3");
+            tern.succeed("group create workers|jobs|#");
+            tern.fail("group create billing --topics orders");
+            assertThat(tern.err()).contains("tern upgrade finalize");
+
+            tern.succeed("doctor");
+            assertThat(tern.out())
+                    .containsPattern("generated name .*: console-consumer-1 \\(lag 0")
+                    .containsPattern("shared subscriptions.*: workers\\|jobs\\|# ")
+                    .doesNotContain("console-consumer-2");
+
+            tern.succeed("upgrade finalize");
+            tern.succeed("doctor");
+            assertThat(tern.out()).doesNotContain("cease to hold");
+        }
+    }
+
+    @Test
     void aClientBeforeTheLastReleaseIsToldToUpgrade() throws Exception {
         try (var server = ServerFixture.start(folder, "grpc.enabled=false")) {
             var api = new HttpApi(server.server().httpPorts().get(0), "");

@@ -3,6 +3,7 @@ package io.ternmq.server.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.protocol.state.StateKind;
 import io.ternmq.server.HttpApi;
 import io.ternmq.server.NodePorts;
 import io.ternmq.server.ServerFixture;
@@ -81,11 +82,18 @@ class KafkaGroupExpiryTest {
                 .get();
     }
 
+    /** Leaves the group no backlog after one {@link #send}. */
     private void commit(String group) throws Exception {
         admin.alterConsumerGroupOffsets(
-                        group, Map.of(FIRST, new OffsetAndMetadata(0), SECOND, new OffsetAndMetadata(0)))
+                        group, Map.of(FIRST, new OffsetAndMetadata(0), SECOND, new OffsetAndMetadata(1)))
                 .all()
                 .get();
+    }
+
+    private void send() throws Exception {
+        try (var producer = new KafkaProducer<>(settings(), new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>("orders", 1, "key", "value")).get();
+        }
     }
 
     private void awaitExpiry(String group) {
@@ -98,11 +106,9 @@ class KafkaGroupExpiryTest {
         start("kafka.offsets-retention=7d");
         admin.createTopics(List.of(new NewTopic("orders", 2, (short) 1))).all().get();
         List<String> kept = List.of("polled", "taken-over", "configured");
-        try (var producer = new KafkaProducer<>(settings(), new StringSerializer(), new StringSerializer())) {
-            commit("polled");
-            api.text("POST", "groups/polled/take?topic=orders", ""); // finds nothing, and so moves no offset
-            producer.send(new ProducerRecord<>("orders", 1, "key", "value")).get();
-        }
+        send();
+        commit("polled");
+        api.text("POST", "groups/polled/take?topic=orders", ""); // finds nothing, and so moves no offset
         api.text("POST", "groups/taken-over/take?topic=orders&wait=30s", "");
         commit("taken-over");
         api.text("PUT", "groups/configured", "{\"retriesMax\": 3}");
@@ -128,12 +134,10 @@ class KafkaGroupExpiryTest {
     }
 
     @Test
-    void aBacklogThatItsTopicKeepsOutlastsTheGroupsTime() throws Exception {
+    void aBacklogOutlastsTheGroupsTimeUnlessTheGroupHasNeverCommitted() throws Exception {
         start("kafka.offsets-retention=1s");
-        api.text("PUT", "topics/orders", "{\"partitions\": 1, \"attributes\": {\"retention.time\": \"consumed\"}}");
-        try (var producer = new KafkaProducer<>(settings(), new StringSerializer(), new StringSerializer())) {
-            producer.send(new ProducerRecord<>("orders", 1, "key", "value")).get();
-        }
+        api.text("PUT", "topics/orders", "{\"partitions\": 1}");
+        send();
         admin.alterConsumerGroupOffsets("behind", Map.of(FIRST, new OffsetAndMetadata(0)))
                 .all()
                 .get();
@@ -141,9 +145,54 @@ class KafkaGroupExpiryTest {
                 .all()
                 .get();
 
+        look("looking");
+
         awaitExpiry("done");
+        awaitExpiry("looking");
 
         assertThat(offsets("behind")).containsKey(FIRST);
+    }
+
+    @Test
+    void aGroupThatHasNeverCommittedHoldsNothingSoonAfterItsLastMemberHasLeft() throws Exception {
+        start("group.temporary-timeout=1s");
+        api.text("PUT", "topics/orders", "{\"partitions\": 1}");
+        api.text("PUT", "groups/configured", "{\"retriesMax\": 3}");
+        send();
+        look("configured");
+        commit("committed");
+
+        look("looking");
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(server.state().firstNames(StateKind.SUBSCRIPTION))
+                        .containsExactly("configured"));
+        assertThat(offsets("committed")).containsKeys(FIRST, SECOND);
+    }
+
+    @Test
+    void aDeclaredGroupStartsAtTheFirstRecordWhateverItsConsumerAsksFor() throws Exception {
+        start("kafka.offsets-retention=7d");
+        api.text("PUT", "groups/declared", "{\"topics\": [\"orders\"]}");
+        api.text("PUT", "topics/orders", "{\"partitions\": 1}");
+        send();
+        Map<String, Object> settings = settings();
+        settings.putAll(Map.of("group.id", "declared", "auto.offset.reset", "latest"));
+
+        try (var member = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            member.subscribe(List.of("orders"));
+            assertThat(member.poll(PATIENCE)).hasSize(1);
+        }
+    }
+
+    /** Reads a record without committing, as the console consumer does. */
+    private void look(String group) {
+        Map<String, Object> settings = settings();
+        settings.putAll(Map.of("group.id", group, "auto.offset.reset", "earliest", "enable.auto.commit", false));
+        try (var member = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            member.subscribe(List.of("orders"));
+            assertThat(member.poll(PATIENCE)).hasSize(1);
+        }
     }
 
     @Test
