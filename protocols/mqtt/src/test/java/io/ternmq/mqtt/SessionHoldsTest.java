@@ -79,6 +79,7 @@ class SessionHoldsTest {
         start(true);
         leave("early", "meters/#");
         publish("meters/before", 3);
+        until(() -> scene.server.stored("TERN_MQTT_PARKED") == 3);
         leave("backend", "meters/#");
         leave("other", "alarms/#");
         publish("meters/7", 200);
