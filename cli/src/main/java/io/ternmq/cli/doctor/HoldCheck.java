@@ -1,5 +1,6 @@
 package io.ternmq.cli.doctor;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.MqttAdmin;
@@ -102,23 +103,29 @@ final class HoldCheck {
     }
 
     private void kafkaGroups(Predicate<GroupView> isNamed) {
-        List<GroupView> stopped = groups.stream()
+        Map<Boolean, List<GroupView>> byCommit = groups.stream()
                 .filter(isNamed.and(group -> undeclared.contains(group.name())))
                 .filter(group -> group.kafka() != null && group.members() == 0)
-                .toList();
+                .collect(Collectors.partitioningBy(this::hasCommitted));
         warn(
                 "these Kafka groups cease to hold messages in version 0.7, because they have "
                         + "no member and have never committed",
-                stopped.stream()
-                        .filter(group -> group.topics().isEmpty())
+                byCommit.getOrDefault(false, List.of()).stream()
                         .map(GroupView::name)
                         .toList(),
                 "to keep one's messages, give the group a setting with 'tern group set'");
         warn(
                 "these Kafka groups without a member begin to hold their backlog "
                         + "beyond kafka.offsets-retention in version 0.7",
-                withLag(stopped.stream().filter(group -> !group.topics().isEmpty())),
+                withLag(byCommit.getOrDefault(true, List.of()).stream()),
                 "run 'tern group delete GROUP' for each that is no longer used");
+    }
+
+    /** A list shows a subscription like a topic with offsets, and only the details tell them apart. */
+    private boolean hasCommitted(GroupView listed) {
+        return AdminException.ifFound(() -> admin.groups().get(listed.name())).stream()
+                .flatMap(group -> group.topics().stream())
+                .anyMatch(topic -> !topic.offsets().isEmpty());
     }
 
     private void sessions() {

@@ -19,7 +19,10 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,12 +95,16 @@ class UpgradeCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void theDoctorNamesWhoCeasesToHoldUntilTheUpgradeIsFinalized() {
         try (var server = ServerFixture.start(folder, "grpc.enabled=false", "feature.level=7")) {
             var tern = new ServerCommands(server.address());
             tern.succeed("group create console-consumer-1");
             tern.succeed("group create console-consumer-2 --retries 3");
             tern.succeed("group create workers|jobs|#");
+            tern.succeed("pub orders --body first");
+            readByKafka(server, "looking", false);
+            readByKafka(server, "committing", true);
             tern.fail("group create billing --topics orders");
             assertThat(tern.err()).contains("tern upgrade finalize");
 
@@ -105,11 +112,32 @@ class UpgradeCommandTest {
             assertThat(tern.out())
                     .containsPattern("generated name .*: console-consumer-1 \\(lag 0")
                     .containsPattern("shared subscriptions.*: workers\\|jobs\\|# ")
+                    .containsPattern("never committed: looking\\R")
+                    .containsPattern("begin to hold their backlog.*: committing \\(lag 0\\)\\R")
                     .doesNotContain("console-consumer-2");
 
             tern.succeed("upgrade finalize");
             tern.succeed("doctor");
             assertThat(tern.out()).doesNotContain("cease to hold");
+        }
+    }
+
+    private static void readByKafka(ServerFixture server, String group, boolean commits) {
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers",
+                "127.0.0.1:" + server.server().kafkaPort(),
+                "group.id",
+                group,
+                "auto.offset.reset",
+                "earliest",
+                "enable.auto.commit",
+                false);
+        try (var member = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            member.subscribe(List.of("orders"));
+            assertThat(member.poll(TestNode.TIMEOUT)).hasSize(1);
+            if (commits) {
+                member.commitSync();
+            }
         }
     }
 
