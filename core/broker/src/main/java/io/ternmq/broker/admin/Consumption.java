@@ -55,7 +55,8 @@ public final class Consumption {
         topicsByGroup.forEach((group, topics) -> known.put(
                 group,
                 topics.stream()
-                        .flatMap(name -> Stream.ofNullable(shard.catalog().topic(name)))
+                        .flatMap(name ->
+                                Stream.ofNullable(shard.broker().catalog().topic(name)))
                         .toList()));
         return known.isEmpty()
                 ? Map.of()
@@ -103,7 +104,7 @@ public final class Consumption {
 
     /** Returns the topics in which the group has offsets, or has subscribed to messages that it has not begun with. */
     public Set<String> owingTopics(String group) {
-        List<StateKey<Boolean>> subscriptions = shard.catalog().table().keys(GroupRows.SUBSCRIPTION, group);
+        List<StateKey<Boolean>> subscriptions = shard.broker().catalog().table().keys(GroupRows.SUBSCRIPTION, group);
         return shard.progress(progress -> {
             Set<String> topics = progress.topics(group);
             subscriptions.stream().filter(key -> isOwing(progress, key)).forEach(key -> topics.add(key.name(1)));
@@ -113,7 +114,7 @@ public final class Consumption {
 
     /** Returns, by group, the {@link #owingTopics} in which it has no offsets. */
     Map<String, Set<String>> subscribed() {
-        List<StateKey<Boolean>> subscriptions = shard.catalog().table().keys(GroupRows.SUBSCRIPTION);
+        List<StateKey<Boolean>> subscriptions = shard.broker().catalog().table().keys(GroupRows.SUBSCRIPTION);
         return subscriptions.isEmpty()
                 ? Map.of()
                 : shard.progress(progress -> subscriptions.stream()
@@ -124,7 +125,7 @@ public final class Consumption {
 
     /** A consumer that starts at the end may commit only after a new message. Until then, it has missed nothing. */
     private boolean isOwing(PendingProgress progress, StateKey<Boolean> subscription) {
-        Topic topic = shard.catalog().topic(subscription.name(1));
+        Topic topic = shard.broker().catalog().topic(subscription.name(1));
         QueueIndex queues = shard.queues();
         return topic != null
                 && IntStream.range(0, topic.queueCount())
@@ -186,7 +187,7 @@ public final class Consumption {
 
     /** Takes the age, and the size of every message, from the oldest one. */
     Owed owed(String group, PartitionOffsets offsets, StoreTimeLookup times) {
-        Topic topic = shard.catalog().topic(offsets.topic());
+        Topic topic = shard.broker().catalog().topic(offsets.topic());
         if (offsets.lag() == 0 || topic == null || !topic.hasQueue(offsets.partition())) {
             return Owed.nothing(group, offsets.topic());
         }
