@@ -83,5 +83,10 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-haproxy</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.ternmq</groupId>
+      <artifactId>ternmq-tls</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

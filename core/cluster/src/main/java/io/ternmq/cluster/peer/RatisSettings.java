@@ -1,6 +1,7 @@
 package io.ternmq.cluster.peer;
 
 import io.ternmq.cluster.config.NodeAddress;
+import io.ternmq.cluster.rpc.PeerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +35,7 @@ public final class RatisSettings {
      */
     private static final SizeInBytes PREALLOCATED = SizeInBytes.valueOf("16KB");
 
-    private static final SizeInBytes MESSAGE_MAX = SizeInBytes.valueOf("15MB");
+    private static final SizeInBytes MESSAGE_MAX = SizeInBytes.valueOf(PeerSocket.MESSAGE_BYTES_MAX);
 
     /** Large enough that the largest Raft entry is sent without waiting for an HTTP/2 window update. */
     private static final SizeInBytes FLOW_CONTROL_WINDOW = SizeInBytes.valueOf(2 * ENTRY_MAX.getSize());
@@ -49,12 +50,6 @@ public final class RatisSettings {
      * purges Raft entries as far as {@code RaftLogRetention} allows, which on a full disk may be all but a few.
      */
     private static final long SNAPSHOT_EVERY_BATCHES = 2;
-
-    /**
-     * Pairs of delay and count for reconnecting to a follower. Ratis' default policy backs off to 5 s, which leaves a
-     * restarted node without a leader for that long. The default policy also gives up after 1,030 attempts.
-     */
-    private static final String RETRY_POLICY = "1ms,10, 200ms," + Integer.MAX_VALUE;
 
     /**
      * Held in a field so that the logger is not garbage collected, which would reset its level. Without that level,
@@ -82,8 +77,6 @@ public final class RatisSettings {
         elections(properties, electionTimeoutMs);
         log(properties, SizeInBytes.valueOf(segmentBytes(heapBytes, shards)));
         GrpcConfigKeys.setFlowControlWindow(properties, FLOW_CONTROL_WINDOW);
-        // With a second stream for heartbeats, Ratis leaks one stream whenever the other fails.
-        GrpcConfigKeys.Server.setHeartbeatChannel(properties, false);
         return properties;
     }
 
@@ -99,8 +92,6 @@ public final class RatisSettings {
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.valueOf(2 * timeoutMs, MS));
         // with the default, a leader that briefly lost its followers could not be a candidate for 10 s
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, TimeDuration.valueOf(timeoutMs, MS));
-        // kept short: an idle leader busy-loops on a dead follower until this timeout (default: 60 s) expires
-        RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, TimeDuration.valueOf(timeoutMs / 2, MS));
         // the time for a joining node to catch up; it copies the log first, so it lacks only the latest batches
         RaftServerConfigKeys.setStagingTimeout(properties, TimeDuration.valueOf(60, TimeUnit.SECONDS));
         // pauses are normal on a busy machine and do not each deserve a warning
@@ -138,9 +129,6 @@ public final class RatisSettings {
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, ENTRY_MAX);
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(
                 properties, false); // the shard's log is the snapshot
-        RaftServerConfigKeys.Log.Appender.setWaitTimeMin(
-                properties, TimeDuration.valueOf(0, MS)); // any wait would delay every batch
-        RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, RETRY_POLICY);
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, SNAPSHOT_EVERY_BATCHES);
         RaftServerConfigKeys.Snapshot.setCreationGap(properties, 1);

@@ -14,8 +14,7 @@ import org.agrona.concurrent.NanoClock;
  *       If no request follows within an interval, a heartbeat announces it, because clients wait for the follower's view.
  * </ul>
  *
- * <p>Any thread may call {@link #onConfirmation}, {@link #isDeferred} and {@link #needsHeartbeat}; the other methods belong to the appender's
- * thread.
+ * <p>Only one thread at a time may call {@link #onRequest} and {@link #onAnnounced}; any may call the other methods.
  */
 final class AppendPacing {
     static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);

@@ -28,7 +28,8 @@ import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
  * Forwards to Ratis' gRPC transport. A candidate's own vote is on disk before it asks for other votes, and a vote that
  * must not count fails like that of an unreachable member. Thread-safe.
  */
-record GuardedRpc(GrpcServicesImpl grpc, RaftGuard guard, JointElection jointElection) implements RaftServerRpc {
+record GuardedRpc(GrpcServicesImpl grpc, RaftGuard guard, JointElection jointElection, AppendService appends)
+        implements RaftServerRpc {
     /** @param server built with a {@link RaftTransport} */
     static GuardedRpc of(RaftServer server) {
         return (GuardedRpc) server.getServerRpc();
@@ -125,6 +126,7 @@ record GuardedRpc(GrpcServicesImpl grpc, RaftGuard guard, JointElection jointEle
 
     @Override
     public void close() throws IOException {
+        appends.close();
         grpc.close();
     }
 }

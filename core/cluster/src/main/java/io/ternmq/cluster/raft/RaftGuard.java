@@ -127,7 +127,7 @@ final class RaftGuard {
         return reply;
     }
 
-    private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
+    CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
         RaftServer.Division member = addressee(request.getServerRequest());
         checkOwnLog(member, request);
         CompletableFuture<AppendEntriesReplyProto> reply =

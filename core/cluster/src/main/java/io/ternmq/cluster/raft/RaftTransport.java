@@ -1,7 +1,10 @@
 package io.ternmq.cluster.raft;
 
 import io.ternmq.cluster.config.NodeIdentity;
+import io.ternmq.cluster.rpc.PeerPort;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.agrona.concurrent.NanoClock;
 import org.apache.ratis.RaftConfigKeys;
@@ -12,6 +15,7 @@ import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -20,8 +24,8 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ratis' gRPC transport, with a {@link RaftGuard} between it and the server, and with {@link FollowerAppender}s. It is
- * plugged in as a user-defined {@link RpcType}. Thread-safe.
+ * Carries Raft's requests through a {@link RaftGuard} to the server: entries from a {@link FollowerAppender} to an
+ * {@link AppendService}, and the others by Ratis' gRPC. It is plugged in as a user-defined {@link RpcType}. Thread-safe.
  */
 public final class RaftTransport {
     private static final String PARAMETER = "ternmq.transport";
@@ -45,7 +49,13 @@ public final class RaftTransport {
             @Nullable NodeIdentity identity,
             Consumer<IOException> onFailure) {
         RaftConfigKeys.Rpc.setType(properties, new Type());
-        parameters.put(PARAMETER, new Factory(new GrpcFactory(parameters), identity, onFailure), Factory.class);
+        int timeoutMs = RaftServerConfigKeys.Rpc.requestTimeout(properties).toIntExact(TimeUnit.MILLISECONDS);
+        var service = new CompletableFuture<AppendService>();
+        PeerPort.register(
+                parameters, identity, timeoutMs, socket -> service.join().accept(socket));
+        var appenders = new Appenders(identity, timeoutMs, new ConfirmationOrder(), clock);
+        parameters.put(
+                PARAMETER, new Factory(new GrpcFactory(parameters), appenders, service, onFailure), Factory.class);
     }
 
     /** Ratis creates this class by its name. */
@@ -61,17 +71,13 @@ public final class RaftTransport {
         }
     }
 
-    private final class Factory implements ServerFactory {
-        private final ConfirmationOrder confirmations = new ConfirmationOrder();
-        private final GrpcFactory grpc;
-        private final @Nullable NodeIdentity identity;
-        private final Consumer<IOException> onFailure;
-
-        Factory(GrpcFactory grpc, @Nullable NodeIdentity identity, Consumer<IOException> onFailure) {
-            this.grpc = grpc;
-            this.identity = identity;
-            this.onFailure = onFailure;
-        }
+    /** @param service completed when the server is built, and so before its port opens */
+    private record Factory(
+            GrpcFactory grpc,
+            Appenders appenders,
+            CompletableFuture<AppendService> service,
+            Consumer<IOException> onFailure)
+            implements ServerFactory {
 
         @Override
         public RpcType getRpcType() {
@@ -81,10 +87,13 @@ public final class RaftTransport {
         @Override
         public RaftServerRpc newRaftServerRpc(RaftServer server) {
             var guard = new RaftGuard(server, onFailure);
+            var appends = new AppendService(guard);
+            service.complete(appends);
             return new GuardedRpc(
                     (GrpcServicesImpl) grpc.newRaftServerRpc(guard.guardedServer()),
                     guard,
-                    new JointElection(identity));
+                    new JointElection(appenders.identity()),
+                    appends);
         }
 
         @Override
@@ -92,7 +101,7 @@ public final class RaftTransport {
             RollbackDetector rollbacks =
                     GuardedRpc.of(member.getRaftServer()).guard().rollbacks(member);
             var _ = follower.updateCommitIndex(rollbacks.storedIndex(follower.getId()));
-            return new FollowerAppender(member, leader, follower, confirmations, clock);
+            return new FollowerAppender(member, leader, follower, appenders);
         }
     }
 }

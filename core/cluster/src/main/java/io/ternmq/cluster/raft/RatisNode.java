@@ -249,21 +249,6 @@ public final class RatisNode {
         }
     }
 
-    /** Replaces the channel to a member. Blocks for up to 5 s, while the streams of the former channel end. */
-    public void reconnect(NodeAddress member) {
-        try {
-            for (RaftPeer peer : nodes().getPeers()) {
-                if (NodeMembership.address(peer).equals(member)) {
-                    required()
-                            .getServerRpc()
-                            .handleException(peer.getId(), new IOException(member + " has moved"), true);
-                }
-            }
-        } catch (IOException | IllegalStateException e) {
-            LOG.debug("Reconnection skipped: Raft is not running", e);
-        }
-    }
-
     /**
      * Proposes a batch, which is applied once a quorum has it.
      *
@@ -280,14 +265,15 @@ public final class RatisNode {
             // The server would pass the request to a thread of the member, and wait for that thread.
             RaftClientAsynchronousProtocol target =
                     current.getDivision(group) instanceof RaftClientAsynchronousProtocol member ? member : current;
-            var _ = target.submitClientRequestAsync(RaftClientRequest.newBuilder()
-                            .setClientId(clientId)
-                            .setServerId(current.getId())
-                            .setGroupId(group)
-                            .setCallId(CallId.getAndIncrement())
-                            .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(frame)))
-                            .setType(RaftClientRequest.writeRequestType())
-                            .build())
+            RaftClientRequest request = RaftClientRequest.newBuilder()
+                    .setClientId(clientId)
+                    .setServerId(current.getId())
+                    .setGroupId(group)
+                    .setCallId(CallId.getAndIncrement())
+                    .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(frame)))
+                    .setType(RaftClientRequest.writeRequestType())
+                    .build();
+            var _ = Appenders.propose(() -> target.submitClientRequestAsync(request))
                     .whenComplete((reply, failure) -> {
                         if (failure != null || !reply.isSuccess()) {
                             stepDown(); // otherwise this node would remain leader without a running shard

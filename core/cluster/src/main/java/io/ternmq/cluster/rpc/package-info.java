@@ -1,4 +1,4 @@
-/** The transport of requests that one node forwards to a shard's leader: gRPC streams on the Raft port. */
+/** The connections on the Raft port: gRPC streams for forwarded requests, and sockets for Raft's entries. */
 @NullMarked
 package io.ternmq.cluster.rpc;
 

@@ -58,8 +58,7 @@ public final class LeaderTracker implements AutoCloseable {
         });
         this.diskStall = new StallDetector(clock, StallDetector.STALLED_TIMEOUTS_MAX * settings.electionTimeoutMs());
         this.divergence = new StallDetector(clock, DIVERGED_MS_MIN);
-        this.addresses =
-                new AddressMonitor(HostResolver.SERVER, settings.electionTimeoutMs(), local.ratis()::reconnect);
+        this.addresses = new AddressMonitor(HostResolver.SERVER);
         this.addressRounds = new PeerPoller("tern-address-monitor", null, 0);
         Consumer<NodeStatus> onStatus = raft::onLeaderStatus;
         this.monitor = new LeaderMonitor(
@@ -77,7 +76,7 @@ public final class LeaderTracker implements AutoCloseable {
     }
 
     private void checkMembers() {
-        addresses.check(members(), local.followers());
+        addresses.check(members());
         hasMetOlderNode = hasMetOlderNode || local.failIfOlderNodes();
     }
 

@@ -21,7 +21,6 @@ import io.ternmq.cluster.raft.LogStateMachine;
 import io.ternmq.cluster.replica.Replica;
 import io.ternmq.cluster.replica.ShardReads;
 import io.ternmq.cluster.role.NodeState;
-import io.ternmq.cluster.rpc.OptionalTls;
 import io.ternmq.cluster.rpc.PeerStreams;
 import io.ternmq.cluster.storage.RaftStorageFiles;
 import io.ternmq.log.CommitLog;
@@ -106,9 +105,6 @@ public final class PeerEndpoint {
             responses.put(PeerRpc.TERMS, none -> BootstrapConfig.of(settings).text());
         }
         PeerRpc.register(responses, parameters, PeerStreams.service(local.host()::acceptStream));
-        if (identity != null && !identity.requiresTls()) {
-            OptionalTls.register(parameters, identity);
-        }
         NodeAddress own = settings.own().peerAddress();
         RaftProperties properties = RatisSettings.server(
                 storage,

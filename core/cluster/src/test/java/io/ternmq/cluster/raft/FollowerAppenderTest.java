@@ -3,25 +3,27 @@ package io.ternmq.cluster.raft;
 import static io.ternmq.cluster.raft.RaftTestGroup.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.ternmq.cluster.storage.RaftStorageFiles;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.lang.reflect.Field;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("soak")
+@Tag("slow")
 class FollowerAppenderTest {
     private static final int ENTRY_COUNT = 24;
     private static final int ENTRY_BYTES = 512 * 1024;
@@ -62,6 +64,7 @@ class FollowerAppenderTest {
     }
 
     @Test
+    @Tag("soak")
     void aLeaderDoesNotSpinWhileAFollowerIsDown() throws Exception {
         start(3, 4_000);
         group.replicate(entry(0));
@@ -71,7 +74,6 @@ class FollowerAppenderTest {
         int follower = group.node(0).division().getInfo().isLeader() ? 1 : 0;
         group.node(follower).close();
 
-        // By default, Ratis spins for a minute if heartbeats are further apart than reconnects.
         var before = new AtomicLong(appenderCpuNanos());
         await().atMost(Duration.ofSeconds(50))
                 .pollInterval(Duration.ofSeconds(1))
@@ -82,48 +84,47 @@ class FollowerAppenderTest {
                 });
     }
 
-    /** Ratis wants to reopen the stream at once, but has nothing to send until the next heartbeat. */
     @Test
-    void anIdleLeaderDoesNotSpinAfterAFollowerHasEndedItsStream() throws Exception {
-        start(2, 4_000);
-        group.replicate(entry(0));
-        group.awaitApplied(0, entry(0));
-        group.awaitApplied(1, entry(0));
-        var leader = group.node(group.node(0).division().getInfo().isLeader() ? 0 : 1)
-                .division();
-        Object role = field(leader, "role");
-        Object state = ((AtomicReference<?>) field(role, "leaderState")).get();
-        var running = (FollowerAppender)
-                ((Iterable<?>) field(state, "senders")).iterator().next();
-        var withoutStream = new FollowerAppender(
-                leader, running.getLeaderState(), running.getFollower(), new ConfirmationOrder(), System::nanoTime);
+    void aFollowerThatStopsReadingBlocksNoProposal() throws Exception {
+        group = new RaftTestGroup(directory, 3, 4_000);
+        List<Socket> accepted = new CopyOnWriteArrayList<>();
+        try (var deaf = new ServerSocket(group.raftPort(2), 50, InetAddress.getLoopbackAddress())) {
+            var _ = Thread.ofVirtual().start(() -> acceptWithoutReading(deaf, accepted));
+            for (int i = 0; i < 2; i++) {
+                group.add();
+                group.serve(i);
+            }
 
-        await().atMost(Duration.ofSeconds(20))
-                .until(() ->
-                        withoutStream.newAppendEntriesRequest(0, false) == null && withoutStream.getWaitTimeMs() > 0);
+            assertTimeoutPreemptively(PATIENCE, () -> {
+                for (int i = 0; i < 500; i++) {
+                    group.replicate(ByteBuffer.allocate(i % 100 == 99 ? ENTRY_BYTES : 2_000)
+                            .putInt(i)
+                            .array());
+                }
+            });
+
+            assertThat(accepted).as("the links to the deaf follower").isNotEmpty();
+        } finally {
+            for (Socket each : accepted) {
+                each.close();
+            }
+        }
     }
 
-    private static Object field(Object owner, String name) throws ReflectiveOperationException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field.get(owner);
-    }
-
-    @Test
-    void anAppenderWaitsOnASignalThatIsNeverLost() throws Exception {
-        start(2, 1_000);
-        var signal = new KeptSignal("early");
-        signal.signal();
-
-        assertThat(signal.await(0, TimeUnit.SECONDS)).isTrue();
-        assertThat(signal.await(0, TimeUnit.SECONDS)).isFalse();
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(Thread.getAllStackTraces().entrySet())
-                        .filteredOn(thread -> thread.getKey().getName().matches("shared.*-LogAppenderDaemon"))
-                        .isNotEmpty()
-                        .allSatisfy(thread -> assertThat(thread.getValue())
-                                .extracting(StackTraceElement::getClassName)
-                                .contains(KeptSignal.class.getName())));
+    private static void acceptWithoutReading(ServerSocket listener, List<Socket> accepted) {
+        try {
+            while (true) {
+                Socket socket = listener.accept();
+                if (socket.getInputStream().read() == 'T') {
+                    accepted.add(socket);
+                    socket.getOutputStream().write('Y');
+                } else {
+                    socket.close();
+                }
+            }
+        } catch (IOException closed) {
+            assertThat(listener.isClosed()).isTrue();
+        }
     }
 
     private static long appenderCpuNanos() {

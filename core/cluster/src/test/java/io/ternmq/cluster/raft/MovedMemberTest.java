@@ -2,7 +2,6 @@ package io.ternmq.cluster.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.cluster.config.NodeMembership;
 import io.ternmq.protocol.net.HostResolver;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,7 +25,7 @@ class MovedMemberTest {
         InetAddress former = InetAddress.getByName("127.0.0.2");
         HostResolver.SERVER.pin(NAME, former);
         try (var group = new RaftTestGroup(directory, List.of(RaftTestGroup.LOOPBACK, NAME), 500);
-                var silent = new ServerSocket(raftPort(group), 50, former)) {
+                var silent = new ServerSocket(group.raftPort(1), 50, former)) {
             RatisNode candidate = group.add();
             group.serve(0);
             RatisNode moved = group.add();
@@ -47,11 +46,5 @@ class MovedMemberTest {
                         .isNotEmpty();
             }
         }
-    }
-
-    private static int raftPort(RaftTestGroup group) {
-        return NodeMembership.address(group.group().getPeer(RaftTestGroup.id(1)))
-                .peerAddress()
-                .port();
     }
 }

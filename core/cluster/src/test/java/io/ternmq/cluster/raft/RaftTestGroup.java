@@ -75,6 +75,10 @@ final class RaftTestGroup implements AutoCloseable {
         return group;
     }
 
+    int raftPort(int number) {
+        return addresses.get(number).peerAddress().port();
+    }
+
     Path directory(int number) {
         return directory.resolve("n" + number);
     }
