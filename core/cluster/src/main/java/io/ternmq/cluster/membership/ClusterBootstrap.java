@@ -14,6 +14,7 @@ import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogEnd;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogInfoProto;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.RaftGroup;
@@ -295,6 +297,28 @@ public final class ClusterBootstrap {
     public static @Nullable RaftGroup running(NodeAddress node, @Nullable NodeIdentity identity) throws IOException {
         GroupInfoReply info = ShardNodes.groupInfo(node, identity, RESPONSE_TIMEOUT_MS);
         return info != null && hasEntries(info) ? info.getGroup() : null;
+    }
+
+    /**
+     * Returns whether the other members know that a member has never stored an entry. It was then only late for the
+     * bootstrap, and has lost nothing.
+     */
+    public static boolean wasLate(RaftGroup running, NodeAddress member, @Nullable NodeIdentity identity) {
+        List<Long> commitIndexes = new ArrayList<>();
+        for (RaftPeer node : Peers.without(running, member)) {
+            try {
+                GroupInfoReply info = ShardNodes.groupInfo(NodeMembership.address(node), identity, RESPONSE_TIMEOUT_MS);
+                Stream.ofNullable(info)
+                        .flatMap(reply -> reply.getCommitInfos().stream())
+                        .filter(known -> known.getServer()
+                                .getAddress()
+                                .equals(member.peerAddress().toString()))
+                        .forEach(known -> commitIndexes.add(known.getCommitIndex()));
+            } catch (IOException e) {
+                LOG.debug("{} has not reported its members", node, e);
+            }
+        }
+        return !commitIndexes.isEmpty() && Collections.max(commitIndexes) < 0;
     }
 
     private static boolean hasEntries(GroupInfoReply info) {

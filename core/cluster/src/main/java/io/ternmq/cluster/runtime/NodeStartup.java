@@ -261,7 +261,9 @@ public final class NodeStartup implements AutoCloseable {
         } else {
             ratis.close();
             requireNoOtherMessages(running, clusterBootstrap);
-            if (settings.shard().number() == 0 && Peers.find(running, settings.own()) != null) {
+            if (settings.shard().number() == 0
+                    && Peers.find(running, settings.own()) != null
+                    && !ClusterBootstrap.wasLate(running, settings.own(), settings.identity())) {
                 LOG.warn(
                         "The cluster has a node at {}, but {} has none of its state. Copying the log from the other"
                                 + " nodes. If the disk was not replaced, stop this node and mount its volume",
