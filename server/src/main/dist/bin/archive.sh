@@ -7,6 +7,8 @@
 retry_minutes=60
 # How long tern prepare waits for another launcher that is making the archives.
 other_maker_seconds_max=300
+# The options of a recording. A start waits for its training, which is therefore short.
+training_options=(-Dtern.rehearsal.records=400)
 
 # Prints a checksum of the jars and the JDK. Java before 25.0.4 does not check an archive's jars, and would run the
 # classes of others. Later versions ignore the archive if a jar's size or time differs. Our own jars count by their
@@ -57,6 +59,11 @@ prepare() {
         echo "tern: nothing to prepare, because TERN_CACHE or the JVM's options rule out an AOT cache." >&2
         return
     fi
+    # Java delays the second compiler for every method that the training has not made hot enough for it.
+    case $user_options in
+        *TieredStopAtLevel*) ;;
+        *) training_options=(-Dtern.rehearsal.records=6000 -XX:CompileThresholdScaling=0.25) ;;
+    esac
     local role deadline=$((SECONDS + other_maker_seconds_max))
     for role in server node; do
         until make_archives "$role" || [ -z "$is_busy" ] || [ "$SECONDS" -ge "$deadline" ]; do
@@ -195,7 +202,7 @@ rehearse() { # role, work folder
 }
 
 record() { # role, work folder, arguments…
-    run_as "$1" -XX:AOTMode=record -XX:AOTConfiguration="$2/$1.recording" -- "${@:3}"
+    run_as "$1" -XX:AOTMode=record -XX:AOTConfiguration="$2/$1.recording" "${training_options[@]}" -- "${@:3}"
 }
 
 assemble() { # role, work folder

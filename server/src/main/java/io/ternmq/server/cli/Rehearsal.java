@@ -16,10 +16,10 @@ public final class Rehearsal {
     /** Enough for batches, and for several pages. */
     private static final int LINE_COUNT = 5_000;
 
-    /** Enough for the JIT compiler to profile their code. */
-    private static final int RECORD_COUNT = 400;
+    /** The launcher's choice. It decides how hot the recorded methods count as. */
+    private static final int RECORD_COUNT = Integer.getInteger("tern.rehearsal.records", 400);
 
-    private static final Duration DURATION_MAX = Duration.ofMinutes(2);
+    private static final Duration DURATION_MAX = Duration.ofMinutes(2).plusMillis(20L * RECORD_COUNT);
 
     private static final String HOST = "127.0.0.1:";
 
