@@ -23,6 +23,7 @@ public final class RetentionRules {
     /** Stands for MQTT's sessions wherever a group is named. */
     public static final String SESSIONS = "TERN_MQTT";
 
+    private static final String SESSION_QUEUES = SESSIONS + "_PARKED";
     private static final String RETRIES = "%RETRY%";
     private static final String DEAD_LETTERS = "%DLQ%";
     private static final int LOSSES_MAX = GroupRules.GROUPS_MAX;
@@ -155,8 +156,11 @@ public final class RetentionRules {
                 .toList());
     }
 
-    /** Returns the group whose retries or dead letters a topic has; null for any other topic. */
+    /** Returns the group whose retries, dead letters or queued references a topic has; null for any other topic. */
     public static @Nullable String owner(String topic) {
+        if (topic.equals(SESSION_QUEUES)) {
+            return SESSIONS;
+        }
         String prefix = topic.startsWith(RETRIES) ? RETRIES : DEAD_LETTERS;
         return topic.startsWith(prefix) ? topic.substring(prefix.length()) : null;
     }
@@ -168,8 +172,11 @@ public final class RetentionRules {
     /** Says which topics a backlog blocks. */
     static String blockedTopics(AffectedMessages held) {
         String owner = owner(String.valueOf(held.topic()));
-        return owner == null
-                ? held.topic() + ", and to any other topic with a large backlog"
+        if (owner == null) {
+            return held.topic() + ", and to any other topic with a large backlog";
+        }
+        return owner.equals(SESSIONS)
+                ? "the topics that MQTT's clients subscribe to"
                 : "the topics that '" + NameEscaping.unescapeGroup(owner) + "' consumes";
     }
 

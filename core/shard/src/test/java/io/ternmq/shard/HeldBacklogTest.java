@@ -358,6 +358,27 @@ class HeldBacklogTest {
     }
 
     @Test
+    void theQueuesOfSessionsOnDiskBlockTheTopicsThatMqttSubscribesTo() {
+        long beganMs = shard.clock.time();
+        shard.shard()
+                .setHolds(nowMs -> new HeldTopics(
+                        beganMs,
+                        topic -> topic.equals(Names.MQTT_PARKED_TOPIC) ? 0 : Long.MAX_VALUE,
+                        topic -> "retired",
+                        true));
+        shard.topic(Names.MQTT_PARKED_TOPIC, 1);
+        reset(Names.MQTT_GROUP, "orders", 0);
+        fill(Names.MQTT_PARKED_TOPIC, 200);
+        outliveRetention();
+
+        shard.leaveHeadroom(disk, 200_000);
+        shard.run(MINUTE_MS);
+
+        assertThat(shard.sendAsClient("orders", "new").detail).contains("'retired'");
+        assertThat(shard.sendAsClient("clicks", "new").stored).isTrue();
+    }
+
+    @Test
     void aBlockOutlastsAShardThatDoesNotRespond() {
         fill("orders", 200);
         reset("billing", "orders", 1);

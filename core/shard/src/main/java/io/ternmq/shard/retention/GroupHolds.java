@@ -56,6 +56,17 @@ public final class GroupHolds {
         });
     }
 
+    /** Returns the topics of each group, also those that MQTT's subscribers get. */
+    Map<String, List<String>> topicsByGroup() {
+        Map<String, List<String>> topics = new HashMap<>();
+        GroupRows.forEachConsumed(
+                progress,
+                state.table(),
+                (group, topic) -> topics.computeIfAbsent(group, absent -> new ArrayList<>())
+                        .add(topic));
+        return topics;
+    }
+
     /** Returns the groups of these topics, by topic. */
     Map<String, Set<String>> groups(Collection<String> topics) {
         Map<String, Set<String>> groups = new HashMap<>();

@@ -8,7 +8,6 @@ import io.ternmq.log.CommitLog;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -97,9 +96,7 @@ public final class OverdueBacklogs {
                 >= NodeRules.lowDiskBytes(log.reservedBytes(), log.diskSpace().totalBytes())) {
             return Map.of();
         }
-        Map<String, List<String>> topics = new HashMap<>();
-        holds.forEach((group, topic) ->
-                topics.computeIfAbsent(group, absent -> new ArrayList<>()).add(topic));
+        Map<String, List<String>> topics = holds.topicsByGroup();
         return new TopicBlocks(group -> topics.getOrDefault(group, List.of()), OverdueBacklogs::takesSends)
                 .choose(known.values(), (freeBytes - log.reservedBytes()) / HEADROOM_DIVISOR);
     }
