@@ -17,6 +17,7 @@ import io.ternmq.shard.command.Decision;
 import io.ternmq.shard.command.EncodedMessage;
 import io.ternmq.shard.command.ErasureRequests;
 import io.ternmq.shard.command.FirstStarts;
+import io.ternmq.shard.command.SubscribedTopics;
 import io.ternmq.shard.record.CommittedOffset;
 import io.ternmq.shard.record.OffsetsCommitted;
 import io.ternmq.shard.record.QueuesTrimmed;
@@ -190,6 +191,11 @@ public final class AtomicBatch {
             FirstStarts.onOffsets(decision, starts, FirstStarts.FirstOffset.START);
             OffsetsCommitted.inParts(starts).forEach(decision::append);
         });
+    }
+
+    /** Makes a group hold a topic in which it has no offset yet, even if the topic is created later. */
+    public void subscribe(String group, String topic) {
+        change(RECORD_BYTES + group.length(), decision -> SubscribedTopics.add(decision, group, List.of(topic)));
     }
 
     /**

@@ -16,6 +16,8 @@ import io.ternmq.mqtt.session.MqttSessionStore;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.pubsub.HomeRows;
 import io.ternmq.pubsub.QueuedTopics;
+import io.ternmq.shard.command.StateCommands;
+import io.ternmq.shard.state.GroupRows;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -190,6 +192,30 @@ class SessionHoldsTest {
         WireClient again = scene.client(4).subscribed("$share/ended/jobs/#", 1);
         publish("jobs/2", 1);
         assertThat(again.take().topic()).isEqualTo("jobs/2");
+    }
+
+    @Test
+    void anOfflineSharedSubscriptionHoldsATopicThatComesLaterAndOutlivesItsGroup() throws IOException {
+        start(false);
+        String group = "workers|jobs|%23";
+        scene.session(4, "offline").subscribed("$share/workers/jobs/#", 1).disconnect();
+        Callable<Boolean> holds = () -> {
+            scene.server.clock.advance(10_000);
+            return scene.server.broker().catalog().table().contains(GroupRows.SUBSCRIPTION.key(group, "jobs"));
+        };
+        until(holds);
+
+        publish("jobs/dropped", 1);
+        scene.server.<Boolean>commit(outcome -> StateCommands.deleteGroup(group, true, outcome));
+        until(() -> {
+            scene.server.clock.advance(10_000);
+            return scene.server.broker().catalog().group(group) != null;
+        });
+
+        scene.server.<Boolean>commit(outcome -> StateCommands.deleteTopic("jobs", outcome));
+        until(holds);
+        publish("jobs/new", 1);
+        assertThat(scene.session(4, "offline").take().topic()).isEqualTo("jobs/new");
     }
 
     @Test

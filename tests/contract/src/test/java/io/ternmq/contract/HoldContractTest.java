@@ -17,6 +17,7 @@ import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.admin.common.GroupDeletionPlan;
 import io.ternmq.admin.common.UnusedHolders;
 import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.contract.RetentionContractTest.Setup;
@@ -190,6 +191,8 @@ class HoldContractTest {
                 .ignoreExceptions()
                 .untilAsserted(() -> admin.putTopic(later, 1)); // once all shards know
         send(later, 3);
+        assertThat(GroupDeletionPlan.of(server, NameEscaping.escapeGroup(group)).unconsumed())
+                .isEqualTo(5);
 
         Set<String> received = ConcurrentHashMap.newKeySet();
         position(group + "-done", topic, Instant.MAX);

@@ -6,6 +6,7 @@ import io.ternmq.OutcomeUnknownException;
 import io.ternmq.TernMQException;
 import io.ternmq.UnsupportedException;
 import io.ternmq.admin.AdminException;
+import io.ternmq.jdbc.retention.TopicBlockedException;
 import io.ternmq.node.Caller;
 import io.ternmq.protocol.request.Callback;
 import io.ternmq.protocol.request.ErrorCode;
@@ -32,7 +33,9 @@ final class EngineFailures {
     }
 
     private static ErrorCode code(Throwable cause) {
-        if (cause instanceof AdminException rejection) {
+        if (cause instanceof TopicBlockedException) {
+            return ErrorCode.OVER_QUOTA;
+        } else if (cause instanceof AdminException rejection) {
             return switch (rejection.kind()) {
                 case INVALID -> ErrorCode.ILLEGAL;
                 case FORBIDDEN -> ErrorCode.NOT_PERMITTED;

@@ -4,6 +4,7 @@ import io.ternmq.admin.Owed;
 import io.ternmq.jdbc.consume.GroupPosition;
 import io.ternmq.jdbc.consume.LiveMember;
 import io.ternmq.jdbc.consume.StoredProgress;
+import io.ternmq.jdbc.consume.SubscriptionRows;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.protocol.attribute.TopicRetention;
 import java.util.ArrayList;
@@ -108,11 +109,21 @@ record GroupProgress(AdminSql sql, AdminParts parts, CatalogReader catalog, LogR
     }
 
     List<TopicLag> ofGroups(List<String> groups) {
+        settleSubscriptions();
         return read(AdminSql.in("g.name", groups), groups);
     }
 
     List<TopicLag> ofTopics(List<String> topics) {
+        settleSubscriptions();
         return read(AdminSql.in("t.name", topics), topics);
+    }
+
+    /** A plan must count the groups that were waiting for their topic to be created. */
+    private void settleSubscriptions() {
+        boolean _ = sql.call(connection -> {
+            new SubscriptionRows(parts.dialect()).settle(connection);
+            return true;
+        });
     }
 
     /** Leaves out dead letters and the retries that are not due, because counting those reads all their rows. */

@@ -74,6 +74,7 @@ public final class MqttSessions {
     private final SessionParking parking;
     private final QueueRetention retention;
     private final AbandonedShares abandoned;
+    private final ShareHolds shareHolds;
     private final Owners sessionOwners = new Owners();
     private final Owners retainedOwners = new Owners();
     private final Charge persistentCharge;
@@ -120,6 +121,7 @@ public final class MqttSessions {
         this.parking = new SessionParking(context, this, parked);
         this.retention = new QueueRetention(pubSub, limits, parked);
         this.abandoned = new AbandonedShares(context, subscriptions);
+        this.shareHolds = new ShareHolds(context.pubSub(), subscriptions);
         rows.forEach(this::restore);
         parked.restore(onDisk);
         receipts.load(new HomeRows(0, pubSub.state().table()), sessions.values());
@@ -532,6 +534,7 @@ public final class MqttSessions {
                 retained.index().count());
         retention.sweep(sessions.values(), nowMs);
         abandoned.sweep(nowMs);
+        shareHolds.sweep(nowMs, tailers());
         tailers.checkpoint();
         retained.sweep();
         retainRequests.sweep(tailers);

@@ -5,6 +5,7 @@ import io.ternmq.mqtt.topic.SharedFilter;
 import io.ternmq.protocol.limit.Charge;
 import io.ternmq.protocol.limit.MemoryAccount;
 import io.ternmq.protocol.limit.MemoryUse;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +24,7 @@ final class Subscriptions {
     private final Kind persistent;
     private final Kind transitory;
     private final Map<String, Integer> sharedCounts = new HashMap<>();
+    private final Map<String, SharedFilter> sharedFilters = new HashMap<>();
     private final Map<String, Integer> sharedCountsByFirstLevel = new HashMap<>();
     private long count;
 
@@ -66,6 +68,8 @@ final class Subscriptions {
         Kind kind = kindOf(subscriber);
         if (subscriber.isShared()) {
             sharedCounts.merge(groupOf(subscriber), 1, Integer::sum);
+            sharedFilters.putIfAbsent(
+                    groupOf(subscriber), SharedFilter.of(subscriber.options().filter()));
             sharedCountsByFirstLevel.merge(firstLevelOf(subscriber), 1, Integer::sum);
         } else {
             kind.tree.add(subscriber.filter(), subscriber);
@@ -77,7 +81,10 @@ final class Subscriptions {
     void remove(Subscriber subscriber) {
         Kind kind = kindOf(subscriber);
         if (subscriber.isShared()) {
-            sharedCounts.computeIfPresent(groupOf(subscriber), (group, members) -> members == 1 ? null : members - 1);
+            if (sharedCounts.computeIfPresent(groupOf(subscriber), (group, count) -> count == 1 ? null : count - 1)
+                    == null) {
+                sharedFilters.remove(groupOf(subscriber));
+            }
             sharedCountsByFirstLevel.computeIfPresent(
                     firstLevelOf(subscriber), (topic, members) -> members == 1 ? null : members - 1);
         } else {
@@ -98,6 +105,11 @@ final class Subscriptions {
     /** Returns whether any session, connected or not, has a shared subscription of the group. */
     boolean hasMembers(String group) {
         return sharedCounts.containsKey(group);
+    }
+
+    /** Returns the filter of each group that {@link #hasMembers}. */
+    Collection<SharedFilter> sharedFilters() {
+        return sharedFilters.values();
     }
 
     /** Returns whether a shared subscription has a filter whose first level is this topic's name. */
