@@ -1,7 +1,6 @@
 package io.ternmq.cluster.raft;
 
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 
@@ -12,15 +11,17 @@ final class SnapshotNotice {
     static void onReply(LogAppender appender, InstallSnapshotReplyProto reply) {
         FollowerInfo follower = appender.getFollower();
         follower.updateLastRpcResponseTime();
-        InstallSnapshotResult result = reply.getResult();
-        if (result == InstallSnapshotResult.ALREADY_INSTALLED || result == InstallSnapshotResult.SNAPSHOT_INSTALLED) {
-            follower.setSnapshotIndex(reply.getSnapshotIndex());
-            follower.setAttemptedToInstallSnapshot();
-            appender.getLeaderState().onFollowerCommitIndex(follower, reply.getSnapshotIndex());
-        } else if (result == InstallSnapshotResult.SUCCESS || result == InstallSnapshotResult.SNAPSHOT_UNAVAILABLE) {
-            follower.setAttemptedToInstallSnapshot();
-        } else if (result == InstallSnapshotResult.NOT_LEADER) {
-            boolean _ = appender.onFollowerTerm(reply.getTerm());
+        switch (reply.getResult()) {
+            case ALREADY_INSTALLED, SNAPSHOT_INSTALLED -> {
+                follower.setSnapshotIndex(reply.getSnapshotIndex());
+                follower.setAttemptedToInstallSnapshot();
+                appender.getLeaderState().onFollowerCommitIndex(follower, reply.getSnapshotIndex());
+            }
+            case SUCCESS, SNAPSHOT_UNAVAILABLE -> follower.setAttemptedToInstallSnapshot();
+            case NOT_LEADER -> {
+                boolean _ = appender.onFollowerTerm(reply.getTerm());
+            }
+            default -> {} // the notification is repeated
         }
     }
 }
