@@ -31,9 +31,9 @@ final class ServerHelp {
         lines.add("Settings, for --set and --config; flags override --set, which overrides the file:");
         for (Setting<?> setting : ServerSetting.all()) {
             String value = setting.defaultText().isEmpty() ? "(empty)" : setting.defaultText();
-            lines.add("  " + setting.key() + " = " + value);
-            lines.addAll(wrap(setting.doc()));
-            lines.addAll(wrap("Expected: " + setting.type().expectation() + "."));
+            lines.addAll(wrap("  ", setting.key() + " = " + value));
+            lines.addAll(wrap(INDENT, setting.doc()));
+            lines.addAll(wrap(INDENT, "Expected: " + setting.type().expectation() + "."));
         }
         lines.add("");
         lines.add("Exit codes: 0 stopped normally or valid, 1 failed, 2 invalid option or value");
@@ -46,9 +46,9 @@ final class ServerHelp {
         return String.join("\n", lines);
     }
 
-    private static List<String> wrap(String text) {
+    private static List<String> wrap(String firstIndent, String text) {
         List<String> lines = new ArrayList<>();
-        var line = new StringBuilder(INDENT);
+        var line = new StringBuilder(firstIndent);
         for (String word : text.split(" ", -1)) {
             if (line.length() + word.length() > WIDTH) {
                 lines.add(line.toString().stripTrailing());
