@@ -21,6 +21,9 @@ import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.jdbc.server.Queries;
 import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.runtime.EngineMQ;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -205,6 +208,44 @@ class SharedGroupTest {
                 .until(() -> base.size() >= count
                         && second.admin().lag("other" + topic, topic).messages() == 0);
         assertThat(base).containsExactlyInAnyOrderElementsOf(failed);
+    }
+
+    @Test
+    void aLeaseThatExpiresWhileItIsDeadLetteredIsNotDeliveredAgain() throws SQLException {
+        Duration minute = Duration.ofMinutes(1);
+        first.admin().putTopic(topic, 1);
+        first.send(Message.to(topic).body("bad"));
+        var options = new MemberOptions(
+                topic,
+                MemberOptions.Mode.LEASED,
+                Map.of(topic, Filter.all()),
+                Ordering.NONE,
+                Optional.empty(),
+                StartAt.EARLIEST);
+        var request = new GroupMember.LeaseRequest(topic, 1, minute, minute);
+        try (GroupMember member =
+                        EngineMQ.engineOf(first).join(options, () -> {}).join();
+                Connection slow = database.connect();
+                Statement statement = slow.createStatement()) {
+            LeasedMessage lease = member.receive(request).join().get(0);
+            slow.setAutoCommit(false);
+            statement.executeUpdate("INSERT INTO shared_answered (grp, part, pos, until, attempt) VALUES ("
+                    + idOf("SELECT id FROM shared_grp") + ", "
+                    + idOf("SELECT p.id FROM shared_part p JOIN shared_topic t ON t.id = p.topic") + ", 0, 0, 0)");
+
+            var moved = member.extend(lease, Duration.ofMillis(1)).thenCompose(brief -> member.deadLetter(brief, ""));
+            var again = member.receive(request.waiting(Duration.ofMillis(300))).join();
+            slow.rollback();
+            moved.join();
+
+            assertThat(again).isEmpty();
+        }
+        assertThat(first.admin().deadLetters(topic).unresolved()).isOne();
+    }
+
+    /** Returns the id that a query finds for this test's group or topic. */
+    private long idOf(String select) throws SQLException {
+        return Queries.number(database.url(), select + " WHERE name = '" + topic + "'");
     }
 
     @Test

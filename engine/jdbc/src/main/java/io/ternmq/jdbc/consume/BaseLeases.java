@@ -1,9 +1,11 @@
 package io.ternmq.jdbc.consume;
 
+import io.ternmq.engine.Futures;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.protocol.receive.LeaseExpiry;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,13 +24,29 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
         return settle(lease, new LateAcks.LateAck(LateAcks.ACKED, 0), (cursor, message) -> cursor.ack(message.pos));
     }
 
+    /** The message stays hidden meanwhile, even if its lease expires. Otherwise it would become a dead letter twice. */
     @Override
-    public CompletableFuture<Void> ackDeadLettered(LeasedMessage lease, DeadLetterCopy copy) {
+    public CompletableFuture<Void> deadLetter(LeasedMessage lease, Supplier<CompletableFuture<DeadLetterCopy>> copier) {
         JdbcLeaseHandle handle = (JdbcLeaseHandle) lease.handle();
-        return storeLateAck(handle, lease.message().storedAt().toEpochMilli(), LateAcks.DEAD_LETTERED, copy)
-                .thenRun(() -> {
+        UnackedMessage message;
+        synchronized (topic) {
+            message = handle.cursor().held(handle.pos(), handle.lease());
+            if (topic.owns(handle.cursor()) ? message == null || message.isMoving : isExpired(handle)) {
+                return CompletableFuture.failedFuture(MemberLeases.leaseLost(lease));
+            }
+            if (message != null) {
+                handle.cursor().hide(message);
+            }
+        }
+        return Futures.of(copier)
+                .thenCompose(copy -> storeLateAck(lease, LateAcks.DEAD_LETTERED, copy))
+                .whenComplete((_, failure) -> {
                     synchronized (topic) {
-                        handle.cursor().ack(handle.pos(), LateAcks.DEAD_LETTERED);
+                        if (failure == null) {
+                            handle.cursor().ack(handle.pos(), LateAcks.DEAD_LETTERED);
+                        } else if (message != null) {
+                            handle.cursor().keep(message);
+                        }
                     }
                     topic.lanes().onChange(false);
                     topic.serve();
@@ -78,18 +96,6 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
                 .thenApply(done -> kept);
     }
 
-    @Override
-    public CompletableFuture<Void> check(LeasedMessage lease) {
-        JdbcLeaseHandle handle = (JdbcLeaseHandle) lease.handle();
-        synchronized (topic) {
-            boolean isOurs = topic.owns(handle.cursor());
-            if (isOurs ? handle.cursor().held(handle.pos(), handle.lease()) == null : isExpired(handle)) {
-                return CompletableFuture.failedFuture(MemberLeases.leaseLost(lease));
-            }
-        }
-        return CompletableFuture.allOf();
-    }
-
     private CompletableFuture<Void> settle(LeasedMessage lease, LateAcks.LateAck lateAck, Settlement settlement) {
         JdbcLeaseHandle handle = (JdbcLeaseHandle) lease.handle();
         boolean mayFree;
@@ -108,7 +114,7 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
             } else if (isExpired(handle)) {
                 return CompletableFuture.failedFuture(MemberLeases.leaseLost(lease));
             } else {
-                return storeLateAck(handle, lease.message().storedAt().toEpochMilli(), lateAck, null);
+                return storeLateAck(lease, lateAck, null);
             }
         }
         topic.lanes().onChange(false);
@@ -123,17 +129,16 @@ record BaseLeases(GroupTopic topic, GroupTopic.Context context) implements Membe
     }
 
     private CompletableFuture<Void> storeLateAck(
-            JdbcLeaseHandle handle, long storedMs, LateAcks.LateAck lateAck, @Nullable DeadLetterCopy copy) {
+            LeasedMessage lease, LateAcks.LateAck lateAck, @Nullable DeadLetterCopy copy) {
+        JdbcLeaseHandle handle = (JdbcLeaseHandle) lease.handle();
         int part = handle.cursor().part();
-        return context.reading()
-                .submitChange("acknowledging a message of '" + topic.topic() + "'", connection -> {
-                    if (copy != null) {
-                        copy.requireNotLost(connection, context.log());
-                    }
-                    context.log().requireNotLost(connection, part, handle.pos(), foundMs -> foundMs == storedMs);
-                    context.lateAcks().put(connection, topic.group().id(), part, handle.pos(), lateAck);
-                    return true;
-                })
-                .thenAccept(stored -> {});
+        long storedMs = lease.message().storedAt().toEpochMilli();
+        return context.lateAckQueue().add(connection -> {
+            if (copy != null) {
+                copy.requireNotLost(connection, context.log());
+            }
+            context.log().requireNotLost(connection, part, handle.pos(), foundMs -> foundMs == storedMs);
+            context.lateAcks().put(connection, topic.group().id(), part, handle.pos(), lateAck);
+        });
     }
 }

@@ -94,6 +94,7 @@ final class GroupTopic {
             Session reading,
             LogTableReader log,
             LateAcks lateAcks,
+            LateAckQueue lateAckQueue,
             WaitingMessages waiting,
             Session checkpointing,
             Processes processes,

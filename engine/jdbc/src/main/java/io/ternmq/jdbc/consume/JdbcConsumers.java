@@ -109,6 +109,7 @@ public final class JdbcConsumers implements AutoCloseable {
                         dependencies.reading(),
                         dependencies.log(),
                         new LateAcks(dialect),
+                        new LateAckQueue(dependencies.reading()),
                         dependencies.waiting(),
                         session,
                         processes,

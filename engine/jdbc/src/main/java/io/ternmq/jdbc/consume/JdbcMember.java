@@ -277,10 +277,7 @@ final class JdbcMember implements GroupMember {
 
     @Override
     public CompletableFuture<Void> deadLetter(LeasedMessage lease, String reason) {
-        return leasesOf(lease)
-                .check(lease)
-                .thenCompose(held -> failed.deadLetter(lease.message(), group, reason))
-                .thenCompose(copy -> leasesOf(lease).ackDeadLettered(lease, copy));
+        return leasesOf(lease).deadLetter(lease, () -> failed.deadLetter(lease.message(), group, reason));
     }
 
     @Override

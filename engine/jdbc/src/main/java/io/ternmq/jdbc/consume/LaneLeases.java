@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -199,8 +200,11 @@ final class LaneLeases implements MemberReceives, MemberLeases {
     }
 
     @Override
-    public CompletableFuture<Void> ackDeadLettered(LeasedMessage lease, DeadLetterCopy copy) {
-        return settle(lease, changed(handle(lease).offer(), 0, LateAcks.ACKED), 0, copy)
+    public CompletableFuture<Void> deadLetter(LeasedMessage lease, Supplier<CompletableFuture<DeadLetterCopy>> copier) {
+        Offer offer = handle(lease).offer();
+        return settle(lease, offer, handle(lease).lease())
+                .thenCompose(_ -> copier.get())
+                .thenCompose(copy -> settle(lease, changed(offer, 0, LateAcks.ACKED), 0, copy))
                 .thenRun(this::onAcked);
     }
 
@@ -239,11 +243,6 @@ final class LaneLeases implements MemberReceives, MemberLeases {
                 new LaneLease(this, offer, old.lease()),
                 lease.expiry());
         return settle(lease, offer, old.lease()).thenApply(done -> kept);
-    }
-
-    @Override
-    public CompletableFuture<Void> check(LeasedMessage lease) {
-        return settle(lease, handle(lease).offer(), handle(lease).lease());
     }
 
     private CompletableFuture<Void> settle(LeasedMessage lease, Offer offer, long nextLease) {

@@ -5,16 +5,19 @@ import io.ternmq.TernMQException;
 import io.ternmq.engine.LeasedMessage;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Settles the leases of one topic's messages: those from this process's partitions, or those from one lane. */
 interface MemberLeases {
 
     CompletableFuture<Void> ack(LeasedMessage lease);
 
-    /** Acknowledges a message that was copied to the dead-letter topic. */
-    default CompletableFuture<Void> ackDeadLettered(LeasedMessage lease, DeadLetterCopy copy) {
-        return ack(lease);
-    }
+    /**
+     * Moves a message to the dead-letter topic, unless its lease is lost.
+     *
+     * @param copier stores the dead letter
+     */
+    CompletableFuture<Void> deadLetter(LeasedMessage lease, Supplier<CompletableFuture<DeadLetterCopy>> copier);
 
     /** Releases a message for redelivery without counting the attempt. */
     CompletableFuture<Void> release(LeasedMessage lease);
@@ -22,9 +25,6 @@ interface MemberLeases {
     CompletableFuture<Void> retry(LeasedMessage lease, Duration delay);
 
     CompletableFuture<LeasedMessage> extend(LeasedMessage lease, Duration invisible);
-
-    /** The future fails if the lease is no longer valid. */
-    CompletableFuture<Void> check(LeasedMessage lease);
 
     static TernMQException leaseLost(LeasedMessage lease) {
         return new LeaseLostException("message " + lease.message().id()

@@ -752,9 +752,15 @@ final class PartitionCursor {
         return retries;
     }
 
-    void keep(UnackedMessage retry) {
-        retry.isMoving = false;
-        dueMs = Math.min(dueMs, retry.dueMs);
+    /** Hides a leased message until it is acknowledged, or until {@link #keep}. */
+    void hide(UnackedMessage message) {
+        message.isMoving = true;
+        window.update(message, Status.LEASED);
+    }
+
+    void keep(UnackedMessage message) {
+        message.isMoving = false;
+        dueMs = Math.min(dueMs, message.dueMs);
     }
 
     void refund(long pos, long lease) {

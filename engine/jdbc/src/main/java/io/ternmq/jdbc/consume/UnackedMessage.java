@@ -30,7 +30,7 @@ final class UnackedMessage extends WindowEntry<UnackedMessage> {
     /** Whether the message waits for a retry, as opposed to the expiry of a lease. */
     boolean isReleased;
 
-    /** Whether a {@link RetryMover} is taking the message out of the window. */
+    /** Whether the message is on its way out of the window, as a dead letter or by a {@link RetryMover}. */
     boolean isMoving;
 
     /** Whether the previous owner may have delivered the message after its last checkpoint. */

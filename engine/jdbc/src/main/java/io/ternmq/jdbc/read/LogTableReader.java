@@ -202,12 +202,15 @@ public final class LogTableReader {
             throws SQLException {
         String select =
                 "SELECT sent_at, stored_at FROM " + part.spanOf(position).table() + " WHERE part = ? AND pos = ?";
-        return dialect.first(
-                connection,
-                select,
-                row -> new ReadHistory.Sample(position, row.getLong(1), row.getLong(2)),
-                part.id(),
-                position);
+        return dialect
+                .queryByIndex(
+                        connection,
+                        select,
+                        row -> new ReadHistory.Sample(position, row.getLong(1), row.getLong(2)),
+                        part.id(),
+                        position)
+                .stream()
+                .findFirst();
     }
 
     /**
