@@ -114,7 +114,7 @@
           <includes>**/*Test.java</includes>
           <environmentVariables>
             <!-- A busy machine exceeds the commands' default timeout. -->
-            <TERN_TIMEOUT>30</TERN_TIMEOUT>
+            <TERN_TIMEOUT>30s</TERN_TIMEOUT>
           </environmentVariables>
           <properties>
             <configurationParameters>

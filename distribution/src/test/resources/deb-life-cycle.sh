@@ -34,7 +34,7 @@ esac
 EOF
 chmod 755 /usr/local/sbin/deb-systemd-invoke
 PATH=/usr/local/sbin:$PATH
-export TERN_TIMEOUT=120 # a cold JVM on a busy machine exceeds the default
+export TERN_TIMEOUT=120s # a cold JVM on a busy machine exceeds the default
 export TERN_JAVA_OPTS=-XX:TieredStopAtLevel=1
 trap 'tail -n 10 /tmp/server.log' ERR
 

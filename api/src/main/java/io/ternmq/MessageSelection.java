@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param from the earliest store time, inclusive
  * @param to the latest store time, exclusive
  * @param isNewestFirst whether the newest message comes first
+ * @param orderingGroup the {@linkplain Message#orderingGroup(String) ordering group} that the sender has set
  */
 public record MessageSelection(
         Optional<String> tag,
@@ -23,7 +24,8 @@ public record MessageSelection(
         Optional<String> sql,
         Optional<Instant> from,
         Optional<Instant> to,
-        boolean isNewestFirst) {
+        boolean isNewestFirst,
+        Optional<String> orderingGroup) {
 
     /** All messages, oldest first. */
     public static final MessageSelection ALL = new MessageSelection(
@@ -36,13 +38,47 @@ public record MessageSelection(
             false);
 
     /**
+     * Creates a selection.
+     *
+     * @throws IllegalArgumentException if the text or the condition is empty, so that every message would match
+     */
+    public MessageSelection {
+        if (text.filter(String::isEmpty).isPresent()
+                || sql.filter(String::isBlank).isPresent()) {
+            throw new IllegalArgumentException("text or sql: empty (expected: a filter, or none)");
+        }
+    }
+
+    /**
+     * Creates a selection for any ordering group.
+     *
+     * @param tag the tag
+     * @param key one of the keys
+     * @param text a substring of the body
+     * @param sql a condition on the properties
+     * @param from the earliest store time, inclusive
+     * @param to the latest store time, exclusive
+     * @param isNewestFirst whether the newest message comes first
+     */
+    public MessageSelection(
+            Optional<String> tag,
+            Optional<String> key,
+            Optional<String> text,
+            Optional<String> sql,
+            Optional<Instant> from,
+            Optional<Instant> to,
+            boolean isNewestFirst) {
+        this(tag, key, text, sql, from, to, isNewestFirst, Optional.empty());
+    }
+
+    /**
      * Selects by tag.
      *
      * @param wanted the tag
      * @return a modified copy
      */
     public MessageSelection tag(String wanted) {
-        return new MessageSelection(Optional.of(wanted), key, text, sql, from, to, isNewestFirst);
+        return new MessageSelection(Optional.of(wanted), key, text, sql, from, to, isNewestFirst, orderingGroup);
     }
 
     /**
@@ -52,17 +88,27 @@ public record MessageSelection(
      * @return a modified copy
      */
     public MessageSelection key(String wanted) {
-        return new MessageSelection(tag, Optional.of(wanted), text, sql, from, to, isNewestFirst);
+        return new MessageSelection(tag, Optional.of(wanted), text, sql, from, to, isNewestFirst, orderingGroup);
+    }
+
+    /**
+     * Selects by ordering group, which REST and the command line call the ordering key.
+     *
+     * @param wanted the ordering group that the sender has set
+     * @return a modified copy
+     */
+    public MessageSelection orderingGroup(String wanted) {
+        return new MessageSelection(tag, key, text, sql, from, to, isNewestFirst, Optional.of(wanted));
     }
 
     /**
      * Selects by body.
      *
-     * @param part a case-sensitive substring
+     * @param part a case-sensitive substring; not empty
      * @return a modified copy
      */
     public MessageSelection text(String part) {
-        return new MessageSelection(tag, key, Optional.of(part), sql, from, to, isNewestFirst);
+        return new MessageSelection(tag, key, Optional.of(part), sql, from, to, isNewestFirst, orderingGroup);
     }
 
     /**
@@ -72,7 +118,7 @@ public record MessageSelection(
      * @return a modified copy
      */
     public MessageSelection sql(String condition) {
-        return new MessageSelection(tag, key, text, Optional.of(condition), from, to, isNewestFirst);
+        return new MessageSelection(tag, key, text, Optional.of(condition), from, to, isNewestFirst, orderingGroup);
     }
 
     /**
@@ -82,7 +128,7 @@ public record MessageSelection(
      * @return a modified copy
      */
     public MessageSelection from(Instant time) {
-        return new MessageSelection(tag, key, text, sql, Optional.of(time), to, isNewestFirst);
+        return new MessageSelection(tag, key, text, sql, Optional.of(time), to, isNewestFirst, orderingGroup);
     }
 
     /**
@@ -92,7 +138,7 @@ public record MessageSelection(
      * @return a modified copy
      */
     public MessageSelection to(Instant time) {
-        return new MessageSelection(tag, key, text, sql, from, Optional.of(time), isNewestFirst);
+        return new MessageSelection(tag, key, text, sql, from, Optional.of(time), isNewestFirst, orderingGroup);
     }
 
     /**
@@ -101,6 +147,6 @@ public record MessageSelection(
      * @return a modified copy
      */
     public MessageSelection newestFirst() {
-        return new MessageSelection(tag, key, text, sql, from, to, true);
+        return new MessageSelection(tag, key, text, sql, from, to, true, orderingGroup);
     }
 }

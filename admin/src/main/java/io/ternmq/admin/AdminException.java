@@ -3,6 +3,7 @@ package io.ternmq.admin;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A rejected admin operation. This is an expected result, so it has no stack trace. */
 public final class AdminException extends RuntimeException {
@@ -50,6 +51,19 @@ public final class AdminException extends RuntimeException {
 
     public static AdminException invalid(String detail) {
         return new AdminException(Kind.INVALID, "illegal", detail);
+    }
+
+    /** Returns the rejection of one field of a request or a document. */
+    public static AdminException invalidValue(String field, Object value, String expected) {
+        return new AdminException(Kind.INVALID, "invalid", field + ": " + value + " (expected: " + expected + ")");
+    }
+
+    /** Returns a field's value, or throws if it is null or empty. */
+    public static <T> T require(String field, @Nullable T value, String expected) {
+        if (value == null || value.equals("")) {
+            throw invalidValue(field, "missing", expected);
+        }
+        return value;
     }
 
     public static AdminException groupInUse(String group, Instant unusedSince) {

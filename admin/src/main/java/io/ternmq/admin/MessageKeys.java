@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * space. Percent-encoding is not used, because it would change the meaning of existing keys such as URLs.
  */
 public final class MessageKeys {
+    public static final String PROPERTY = "KEYS";
+    public static final String ORDERING_KEY_PROPERTY = "__SHARDINGKEY";
+
     public static final String EXPECTED = "a key that is not blank, with no white space but spaces";
 
     private static final char SPACE = ' ';
@@ -35,6 +38,27 @@ public final class MessageKeys {
         return keys.size() == 1
                 ? escape(keys.get(0))
                 : keys.stream().map(MessageKeys::escape).collect(Collectors.joining(" "));
+    }
+
+    /**
+     * Returns the stored text for the two fields of a request; null if it has neither.
+     *
+     * @param key keys that are separated by spaces
+     * @throws AdminException if a key is invalid, or the fields differ
+     */
+    public static @Nullable String stored(@Nullable String key, @Nullable List<String> keys) {
+        if (keys == null || keys.isEmpty()) { // generated clients send an empty array for none
+            return key;
+        }
+        for (String one : keys) {
+            if (one == null || !isValid(one)) {
+                throw AdminException.invalidValue("keys", "'" + one + "'", EXPECTED);
+            }
+        }
+        if (key != null && !split(unescape(key)).equals(split(String.join(" ", keys)))) {
+            throw AdminException.invalidValue("key", key, "none, or the same as keys");
+        }
+        return join(keys);
     }
 
     /** @param text null for no keys */

@@ -46,8 +46,31 @@ public record MessageQuery(
             @Nullable String key) {
         public static final Filter ALL = new Filter(null, null, null);
 
+        /** Throws {@link AdminException} for an empty text or expression, which every message would match. */
+        public Filter {
+            if ("".equals(text)) {
+                throw AdminException.invalidValue("text", "''", "a text that is not empty");
+            } else if (sql != null && sql.isBlank()) {
+                throw AdminException.invalidValue("sql", "'" + sql + "'", "a condition");
+            }
+        }
+
         public Filter(@Nullable String tag, @Nullable String sql, @Nullable String text) {
             this(tag, sql, text, null);
+        }
+
+        /**
+         * Adds the condition that a message was sent with this ordering key. It is part of the expression, because a
+         * leader of an older version would ignore a new component, and then select every message.
+         *
+         * @param orderingKey null for no such condition
+         */
+        public Filter withOrderingKey(@Nullable String orderingKey) {
+            if (orderingKey == null) {
+                return this;
+            }
+            String condition = MessageKeys.ORDERING_KEY_PROPERTY + " = '" + orderingKey.replace("'", "''") + "'";
+            return new Filter(tag, sql == null ? condition : condition + " AND (" + sql + ")", text, key);
         }
     }
 }

@@ -35,6 +35,11 @@ public final class ClientCommands {
         line.setOut(context.out())
                 .setErr(context.err())
                 .setUsageHelpAutoWidth(true)
+                .setExpandAtFiles(false) // or --body @name would send that file's content
+                .setExecutionStrategy(parsed -> {
+                    EmptyFilters.reject(parsed);
+                    return new CommandLine.RunLast().execute(parsed);
+                })
                 .setParameterExceptionHandler(this::reportUsageError)
                 .setExecutionExceptionHandler(this::reportFailure);
         return unknownCommand(line, arguments)

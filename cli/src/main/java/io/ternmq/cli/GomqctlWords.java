@@ -1,5 +1,6 @@
 package io.ternmq.cli;
 
+import io.ternmq.admin.text.DurationText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,6 +62,7 @@ final class GomqctlWords {
                 translated.add("1".equals(retain) ? "--retain" : "--retain=" + retain);
             }
         }
+        options.computeIfPresent("--timeout", (_, value) -> DurationText.lacksUnit(value) ? value + "s" : value);
         options.forEach((name, value) -> translated.addAll(List.of(name, value)));
         translated.addAll(words.subList(end, words.size()));
         return translated;

@@ -30,7 +30,7 @@ public record Program(Process process, Path log) implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("TERN_"));
-        builder.environment().put("TERN_TIMEOUT", "120"); // a cold JVM on a busy machine exceeds the default
+        builder.environment().put("TERN_TIMEOUT", "120s"); // a cold JVM on a busy machine exceeds the default
         builder.environment().putAll(variables);
         Process process = builder.start();
         process.getOutputStream().close();

@@ -83,7 +83,7 @@ class WindowsTest {
 
     /** Raises the request timeout, so that the tests do not depend on the machine's speed. */
     private static String connectOptions(Program server) {
-        return " --timeout " + TIMEOUT.toSeconds() + " --connect " + server.awaitServer();
+        return " --timeout " + TIMEOUT.toSeconds() + "s --connect " + server.awaitServer();
     }
 
     /** Sends a signal to the JVM that was started with this data directory; Wine turns INT into Ctrl-C. */

@@ -1,5 +1,6 @@
 package io.ternmq.admin.text;
 
+import io.ternmq.admin.AdminException;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Period;
@@ -10,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses and formats durations: {@code 90s}, {@code 3 days}, {@code 1h30m}, {@code 6mo}, {@code PT72H}. A number
- * without a unit is in milliseconds. A month has 30 days, and a year 365.
+ * Parses and formats durations: {@code 90s}, {@code 3 days}, {@code 1h30m}, {@code 6mo}, {@code PT72H}. Only a
+ * setting may be a number without a unit, in milliseconds. A month has 30 days, and a year 365.
  *
  * <p>The case of letters does not matter, except in {@code 6M}, which is written for both minutes and months. It means
  * minutes where six months would be too long for the caller, and is rejected elsewhere.
@@ -24,6 +25,9 @@ public final class DurationText {
     private static final int MONTH_DAYS = 30;
     private static final int YEAR_DAYS = 365;
     private static final int CHARS_MAX = 64;
+
+    /** Far beyond any practical use, and far below the point where a time in milliseconds overflows. */
+    private static final Duration FIELD_MAX = Duration.ofDays(100_000L * YEAR_DAYS);
 
     /** Largest first. */
     private static final List<Unit> ALL = List.of(
@@ -72,6 +76,40 @@ public final class DurationText {
         }
     }
 
+    /** Like {@link #parse}, but rejects a number without a unit, except 0. For requests, commands and definitions. */
+    public static Optional<Duration> parseWithUnit(String text, Duration longest) {
+        return lacksUnit(text) ? Optional.empty() : parse(text, longest);
+    }
+
+    /** Returns whether the text is only a number, and its unit would matter. */
+    public static boolean lacksUnit(String text) {
+        return NUMBER.matcher(text.strip()).matches() && !text.strip().matches("0+");
+    }
+
+    /** Like {@link #cause}, for {@link #parseWithUnit}. */
+    public static String causeWithUnit(String text, Duration longest) {
+        return lacksUnit(text)
+                ? "; the unit is missing: write " + text.strip() + "s or " + text.strip() + "ms"
+                : cause(text, longest);
+    }
+
+    /**
+     * Parses a field of a request or a definition.
+     *
+     * @param expected such as {@code a duration such as 10m}
+     * @throws AdminException unless it is a duration with a unit
+     */
+    public static Duration require(String field, String text, String expected) {
+        return parseWithUnit(text, FIELD_MAX)
+                .filter(duration -> duration.compareTo(FIELD_MAX) <= 0)
+                .orElseThrow(() -> AdminException.invalidValue(field, text, expected + causeWithUnit(text, FIELD_MAX)));
+    }
+
+    /** Like {@link #format}, but 0 is {@code 0s}, as REST and definitions show it. */
+    public static String formatField(long ms) {
+        return ms == 0 ? "0s" : format(ms);
+    }
+
     /** Parses a value that has been accepted and stored. Older versions accepted M as minutes everywhere. */
     public static Optional<Duration> parseStored(String text) {
         return parse(text, Duration.ZERO);
@@ -100,14 +138,12 @@ public final class DurationText {
 
     /** Returns a number without a unit with the unit that it stands for, and any other text unchanged. */
     public static String withUnit(String text) {
-        return NUMBER.matcher(text.strip()).matches() && !text.strip().matches("0+")
-                ? format(Long.parseLong(text.strip()))
-                : text;
+        return lacksUnit(text) ? format(Long.parseLong(text.strip())) : text;
     }
 
     /**
-     * Returns a warning if the text is a number without a unit that was probably meant as seconds, as in the options of
-     * commands. That is assumed if it would be nearer to the usual value, by ratio, as seconds than as milliseconds.
+     * Returns a warning if the text is a number without a unit that was probably meant as seconds.
+     * That is assumed if it would be nearer to the usual value, by ratio, as seconds than as milliseconds.
      *
      * @param name the setting, for the warning
      * @param usualMs the setting's default; if that is 0, any number that is not a whole second is implausible

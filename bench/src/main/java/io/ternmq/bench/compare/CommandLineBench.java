@@ -95,8 +95,8 @@ public final class CommandLineBench {
         double kcat = secondsToPrint("kcat", KCAT + " -C -o beginning -t " + topic + " -c ");
         return new double[][] {
             pub,
-            {secondsToPrint(tern, "sub " + topic + " --from earliest --wait 60 --count "), kcat},
-            {secondsToPrint(tern, "sub " + topic + " --group " + topic + " --wait 60 --count "), kcat},
+            {secondsToPrint(tern, "sub " + topic + " --from earliest --wait 60s --count "), kcat},
+            {secondsToPrint(tern, "sub " + topic + " --group " + topic + " --wait 60s --count "), kcat},
             {secondsToPrint(tern, "list " + topic + " --max "), kcat}
         };
     }

@@ -92,7 +92,7 @@ record TernMq(Path distributionDirectory, Path workDirectory, Map<String, String
 
     /** Runs {@code tern backup}, and returns its result. */
     JsonLine backUp(String... arguments) throws IOException, InterruptedException {
-        return run(Stream.concat(Stream.of("backup", "--timeout", "30"), Stream.of(arguments))
+        return run(Stream.concat(Stream.of("backup", "--timeout", "30s"), Stream.of(arguments))
                 .toArray(String[]::new));
     }
 

@@ -61,7 +61,7 @@ record CommandColumn(Path program, Path directory, JavaColumn java) implements C
     }
 
     private void sub(String arguments, Deliveries deliveries) throws IOException, InterruptedException {
-        Path out = run("sub " + arguments + " --from earliest --wait 30 --count " + deliveries.missingCount());
+        Path out = run("sub " + arguments + " --from earliest --wait 30s --count " + deliveries.missingCount());
         try (Stream<String> lines = Files.lines(out)) {
             lines.forEach(line ->
                     deliveries.add(line.substring(line.lastIndexOf(' ') + 1).getBytes(US_ASCII)));

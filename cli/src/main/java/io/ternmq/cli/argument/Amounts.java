@@ -1,5 +1,6 @@
 package io.ternmq.cli.argument;
 
+import io.ternmq.admin.text.DurationText;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cli.text.Quantity;
 import java.time.Duration;
@@ -17,11 +18,17 @@ public final class Amounts {
         return parse(option, text, Quantity.bytes(min, max));
     }
 
-    /** Parses a duration; a number without a unit is in seconds. */
+    /** Parses a duration, which needs a unit unless it is 0. */
     public static Duration duration(String option, String text, Duration min, Duration max) {
-        boolean isBare = !text.isEmpty() && text.chars().allMatch(c -> c >= '0' && c <= '9');
-        Quantity type = Quantity.time(min.toMillis(), max.toMillis());
-        return Duration.ofMillis(parse(option, isBare ? text + "s" : text, type));
+        return duration(option, text, Quantity.time(min.toMillis(), max.toMillis()));
+    }
+
+    public static Duration duration(String option, String text, Quantity type) {
+        if (DurationText.lacksUnit(text)) {
+            throw new UsageException(option + ": '" + text + "' (expected: " + type.expectation()
+                    + DurationText.causeWithUnit(text, Duration.ZERO) + ")");
+        }
+        return Duration.ofMillis(parse(option, text, type));
     }
 
     /** Formats milliseconds as a duration argument, such as {@code 90s}. */

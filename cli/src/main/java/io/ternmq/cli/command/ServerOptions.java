@@ -71,9 +71,9 @@ public final class ServerOptions {
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
-            defaultValue = "${env:TERN_TIMEOUT:-5}",
-            description = "request timeout, in seconds or with a unit (default: $TERN_TIMEOUT, else 5)")
-    private String timeout = "5";
+            defaultValue = "${env:TERN_TIMEOUT:-5s}",
+            description = "request timeout (default: $TERN_TIMEOUT, else 5s)")
+    private String timeout = "5s";
 
     @Option(
             names = "--prefix",
@@ -500,7 +500,11 @@ public final class ServerOptions {
     }
 
     public Duration timeout() {
-        return Amounts.duration("--timeout", timeout, TIMEOUT_MIN, TIMEOUT_MAX);
+        return Amounts.duration(
+                timeout.equals(System.getenv("TERN_TIMEOUT")) ? "TERN_TIMEOUT" : "--timeout",
+                timeout,
+                TIMEOUT_MIN,
+                TIMEOUT_MAX);
     }
 
     /** @throws UsageException if {@code --connect} is not a database */

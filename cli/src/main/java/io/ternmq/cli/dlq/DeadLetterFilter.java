@@ -33,6 +33,9 @@ final class DeadLetterFilter {
     @Option(names = "--key", paramLabel = "KEY", description = "with this key")
     private @Nullable String key;
 
+    @Option(names = "--ordering-key", paramLabel = "KEY", description = "with this ordering key")
+    private @Nullable String orderingKey;
+
     @Option(names = "--tag", paramLabel = "TAG", description = "with this tag")
     private @Nullable String tag;
 
@@ -44,7 +47,8 @@ final class DeadLetterFilter {
 
     boolean isGiven() {
         return !topics.isEmpty()
-                || Stream.of(error, fromTime, toTime, key, tag, text, sql).anyMatch(Objects::nonNull);
+                || Stream.of(error, fromTime, toTime, key, orderingKey, tag, text, sql)
+                        .anyMatch(Objects::nonNull);
     }
 
     Selection selection(CommandContext context) {
@@ -53,9 +57,6 @@ final class DeadLetterFilter {
 
     Selection selection(CommandContext context, long fromOffset, boolean onlyLeft) {
         topics.forEach(NameArguments::checkTopic);
-        if ("".equals(text)) { // an unset variable must not select everything
-            throw new UsageException("--text: '' (expected: a text)");
-        }
         long nowMs = context.clock().time();
         Instant from = time("--from-time", fromTime, nowMs);
         Instant to = time("--to-time", toTime, nowMs);
@@ -67,7 +68,7 @@ final class DeadLetterFilter {
                 topics.isEmpty() ? null : topics,
                 from,
                 to,
-                new MessageQuery.Filter(tag, sql, text, key),
+                new MessageQuery.Filter(tag, sql, text, key).withOrderingKey(orderingKey),
                 fromOffset,
                 onlyLeft);
     }

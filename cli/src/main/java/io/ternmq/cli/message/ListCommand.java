@@ -87,6 +87,9 @@ final class ListCommand extends QueueCommand {
     @Option(names = "--key", paramLabel = "KEY", description = "only messages with this key")
     private @Nullable String key;
 
+    @Option(names = "--ordering-key", paramLabel = "KEY", description = "only messages with this ordering key")
+    private @Nullable String orderingKey;
+
     @Option(names = "--binary-key", paramLabel = "HEX", description = "only messages with this key, such as 0x00ff")
     private @Nullable String binaryKey;
 
@@ -124,7 +127,8 @@ final class ListCommand extends QueueCommand {
             throw new UsageException("--partition and --queue together (expected: one of them)");
         }
         if (id != null && isSearch()) {
-            throw new UsageException("--id together with --text, --field or --to-time (expected: one of them)");
+            throw new UsageException(
+                    "--id together with --text, --field, --ordering-key or --to-time (expected: one of them)");
         }
         try {
             condition = field == null ? null : JsonField.parse("--field", field);
@@ -148,7 +152,7 @@ final class ListCommand extends QueueCommand {
     }
 
     private boolean isSearch() {
-        return text != null || field != null || toTime != null;
+        return text != null || field != null || toTime != null || orderingKey != null;
     }
 
     private int list(TopicListing listing, @Nullable String wanted, DecodingFormat format) {
@@ -229,7 +233,7 @@ final class ListCommand extends QueueCommand {
         }
         // The engine can look for the value's text in JSON, but Avro and Protobuf store numbers in binary.
         String part = text != null || condition == null || listing.hasSchemas() ? text : condition.plainText();
-        var search = new TopicListing.Search(from, to, wanted, part);
+        var search = new TopicListing.Search(from, to, wanted, orderingKey, part);
         long offset = fromOffset == null ? 0 : Ranges.check("--from-offset", fromOffset, 0, Long.MAX_VALUE);
         for (PartitionView each : partitions) {
             int leftCount = countMax - shownCount;

@@ -13,6 +13,7 @@ import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.ReadResponse;
 import io.ternmq.protocol.message.KeyLookup;
+import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.runtime.message.Awaiting;
 import java.nio.charset.StandardCharsets;
@@ -90,6 +91,7 @@ final class PulledTopic implements TopicListing {
         Instant from = search.from();
         Instant to = search.to();
         String key = search.key();
+        String orderingKey = search.orderingKey();
         String text = search.text() == null ? null : latin1(search.text().getBytes(StandardCharsets.UTF_8));
         var partition = new Partition(storedTopic, Objects.requireNonNull(view.broker()), view.partition());
         long first = Math.max(view.firstOffset(), from == null ? offset : await(engine.offsetAt(partition, from)));
@@ -106,6 +108,8 @@ final class PulledTopic implements TopicListing {
                 .takeWhile(message -> message.offset() < view.endOffset()
                         && (to == null || message.stored().isBefore(to)))
                 .filter(message -> text == null || latin1(message.body()).contains(text))
+                .filter(message -> orderingKey == null
+                        || orderingKey.equals(message.properties().get(PropertyNames.SHARDING_KEY)))
                 .filter(message -> key == null || KeyLookup.matches(message.properties(), key));
     }
 

@@ -71,7 +71,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "  tern sub orders --group billing",
             "  tern sub orders --group audit --tag 'paid || refunded' --json",
-            "  tern sub orders --group billing --count 10 --wait 5",
+            "  tern sub orders --group billing --count 10 --wait 5s",
             "  tern sub 'sensors/+/temp' --qos 1 --retain",
             "  tern --topic orders sub"
         })

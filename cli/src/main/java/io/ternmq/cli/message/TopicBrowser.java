@@ -202,7 +202,7 @@ final class TopicBrowser implements TopicListing {
                 search.from(),
                 search.to(),
                 search.from() == null ? Long.valueOf(offset) : null,
-                new MessageQuery.Filter(null, null, search.text(), search.key()),
+                new MessageQuery.Filter(null, null, search.text(), search.key()).withOrderingKey(search.orderingKey()),
                 Integer.MAX_VALUE);
         Function<String, Page<MessageView>> browse = cursor -> {
             Page<MessageView> page =

@@ -28,13 +28,14 @@ interface TopicListing {
             @Nullable Instant from,
             @Nullable Instant to,
             @Nullable String key,
+            @Nullable String orderingKey,
             @Nullable String text) {
         static Search from(@Nullable Instant from) {
-            return new Search(from, null, null, null);
+            return new Search(from, null, null, null, null);
         }
 
         boolean skipsMessages() {
-            return key != null || text != null;
+            return key != null || orderingKey != null || text != null;
         }
     }
 

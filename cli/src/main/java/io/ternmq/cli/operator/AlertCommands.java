@@ -5,7 +5,6 @@ import io.ternmq.admin.AlertMetric;
 import io.ternmq.admin.AlertRule;
 import io.ternmq.admin.ChannelKind;
 import io.ternmq.admin.MailSecurity;
-import io.ternmq.admin.text.TextFile;
 import io.ternmq.cli.argument.Amounts;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.terminal.CommonOptions;
@@ -13,8 +12,6 @@ import io.ternmq.cli.terminal.ExitStatus;
 import io.ternmq.cli.terminal.HelpOption;
 import io.ternmq.cli.terminal.Listing;
 import io.ternmq.cli.terminal.UsageException;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -162,13 +159,12 @@ final class AlertCommands extends HelpOption {
             name = "channel",
             description = {
                 "Creates or replaces a notification channel: webhook, email, dingtalk, feishu, wecom or slack.",
-                "The secret is read from a file, because command lines are visible to other users of the "
+                "Read the URL and the secret from a file or a variable, because command lines are visible to other users of the "
                         + "machine. Omitted options keep their values.",
                 "With --json it prints the channel as an object, without its secrets."
             },
             footer = {
-                "  tern alert channel ops --kind dingtalk --url 'https://oapi.dingtalk.com/robot/send?access_token=…'"
-                        + " --secret-file sec",
+                "  tern alert channel ops --kind dingtalk --url-env HOOK_URL --secret-file sec",
                 "  tern alert channel mail --kind email --host smtp.example.org --user mq --secret-file password --from"
                         + " mq@example.org --to ops@example.org"
             })
@@ -178,11 +174,7 @@ final class AlertCommands extends HelpOption {
             @Parameters(paramLabel = "CHANNEL", description = "channel name") String name,
             @Option(names = "--kind", paramLabel = "SERVICE", required = true, description = "channel type")
                     String kind,
-            @Option(names = "--url", paramLabel = "URL", description = "webhook URL of the service") @Nullable
-                    String url,
-            @Option(names = "--secret-file", paramLabel = "FILE", description = "file with the secret or password")
-                    @Nullable
-                    Path secretFile,
+            @Mixin ChannelSecrets secrets,
             @Option(names = "--keyword", paramLabel = "TEXT", description = "prefix for each notification") @Nullable
                     String keyword,
             @Option(names = "--host", paramLabel = "HOST", description = "SMTP host") @Nullable String host,
@@ -200,8 +192,8 @@ final class AlertCommands extends HelpOption {
         var change = new AlertAdmin.ChannelChange(
                 null,
                 Amounts.constant("--kind", ChannelKind.class, kind),
-                url,
-                secretFile == null ? null : readSecret(secretFile),
+                secrets.url(),
+                secrets.secret(),
                 keyword,
                 !off,
                 host,
@@ -213,14 +205,6 @@ final class AlertCommands extends HelpOption {
         return server.administer(
                 context,
                 admin -> printResult(common, admin.alerts().putChannel(name, change), "channel " + name + " is set"));
-    }
-
-    private static String readSecret(Path file) {
-        try {
-            return TextFile.read(file).strip();
-        } catch (IOException unreadable) {
-            throw new UsageException("--secret-file: cannot read " + file + ": " + unreadable.getMessage());
-        }
     }
 
     @Command(

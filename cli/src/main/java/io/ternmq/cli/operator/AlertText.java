@@ -1,7 +1,6 @@
 package io.ternmq.cli.operator;
 
 import io.ternmq.cli.argument.Amounts;
-import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cli.text.Quantity;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
@@ -41,15 +40,8 @@ final class AlertText {
         }
     }
 
-    /**
-     * Parses a duration such as 5m or PT1H30M. A number without a unit is in milliseconds, so it must be whole seconds:
-     * 300 is more likely a mistake than 0.3 s.
-     */
+    /** Parses a duration such as 5m or PT1H30M. */
     static Duration duration(String option, String text) {
-        long ms = Amounts.parse(option, text, TIME);
-        if (text.strip().matches("\\d+") && ms % 1_000 != 0) {
-            throw new UsageException(option + ": '" + text + "' (expected: a duration with a unit, such as 90s or 5m)");
-        }
-        return Duration.ofMillis(ms);
+        return Amounts.duration(option, text, TIME);
     }
 }

@@ -129,7 +129,7 @@ final class CopyCommand extends LeafCommand {
             names = "--timeout",
             paramLabel = "DURATION",
             description = "request timeout, in seconds or with a unit (default: ${DEFAULT-VALUE})")
-    private String timeout = "30";
+    private String timeout = "30s";
 
     @Option(
             names = "--from-credentials",

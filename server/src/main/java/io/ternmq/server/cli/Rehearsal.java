@@ -48,8 +48,8 @@ public final class Rehearsal {
                 "topic create " + lines + " --partitions 1",
                 "pub " + lines,
                 "list " + lines + " --max " + LINE_COUNT,
-                "sub " + lines + " --from earliest --wait 5 --count " + LINE_COUNT,
-                "sub " + lines + " --group rehearsal --wait 5 --count " + LINE_COUNT,
+                "sub " + lines + " --from earliest --wait 5s --count " + LINE_COUNT,
+                "sub " + lines + " --group rehearsal --wait 5s --count " + LINE_COUNT,
                 "topic create " + records + " --partitions 1")) {
             run(command, port);
         }

@@ -2,7 +2,10 @@ package io.ternmq.server.settings;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.SettingAdmin;
+import io.ternmq.admin.text.DurationText;
+import io.ternmq.cli.text.Quantity;
 import io.ternmq.protocol.access.SettingStore;
+import java.time.Duration;
 import java.util.List;
 
 /** Validates setting changes and stores them in the metadata shard's log. Call only on admin threads. */
@@ -21,6 +24,12 @@ public record LiveSettingAdmin(LiveSettings settings, SettingStore store) implem
         if (value.length() > VALUE_LENGTH_MAX) {
             throw AdminException.invalid(key + ": " + value.length() + " characters (expected: "
                     + setting.type().expectation() + ")");
+        }
+        if (setting.type() instanceof Quantity type
+                && type.kind() != Quantity.Kind.SIZE
+                && DurationText.lacksUnit(value)) {
+            throw AdminException.invalid(key + ": " + value + " (expected: " + type.expectation()
+                    + DurationText.causeWithUnit(value, Duration.ZERO) + ")");
         }
         try {
             var _ = setting.parse(value.trim(), SOURCE);

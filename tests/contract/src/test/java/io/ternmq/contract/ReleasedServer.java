@@ -121,7 +121,7 @@ final class ReleasedServer implements AutoCloseable {
     String runTern(String arguments) throws IOException {
         Path credentials = Files.writeString(directory.resolve("credentials"), "user=root\nsecret=secret-of-root\n");
         List<String> command = new ArrayList<>(List.of(arguments.split(" ")));
-        command.addAll(List.of("--connect", ADDRESS, "--credentials", credentials.toString(), "--timeout", "60"));
+        command.addAll(List.of("--connect", ADDRESS, "--credentials", credentials.toString(), "--timeout", "60s"));
         return InProcessTern.run(command);
     }
 

@@ -67,7 +67,7 @@ class GrantedListsTest {
     private static void createLag(HttpApi api, String topic, String group, int count) throws Exception {
         api.text("PUT", "topics/" + topic, "{\"partitions\":1}");
         for (int i = 0; i < count; i++) {
-            api.text("POST", "topics/" + topic + "/messages", "{}");
+            api.text("POST", "topics/" + topic + "/messages", "{\"body\":\"\"}");
         }
         api.text("POST", "groups/" + group + "/take?wait=30s&lease=1h&topic=" + topic, "");
     }

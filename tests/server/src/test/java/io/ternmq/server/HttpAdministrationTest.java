@@ -71,7 +71,7 @@ class HttpAdministrationTest {
                     .orElseThrow()
                     .split(";", 2)[0];
             ask(fixture, "PUT", "/api/v1/users/ada", "{\"role\": \"admin\", \"secret\": \"lovelace\"}", bearer);
-            String asAda = " --timeout 60 --connect http://127.0.0.1:"
+            String asAda = " --timeout 60s --connect http://127.0.0.1:"
                     + fixture.server().httpPorts().get(0) + " --token "
                     + json(ask(fixture, "POST", "/api/v1/tokens", "{\"user\": \"ada\"}", bearer))
                             .get("token")

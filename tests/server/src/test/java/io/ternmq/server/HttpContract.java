@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +45,7 @@ final class HttpContract {
             List.of(
                     "POST",
                     "topics/known/messages",
-                    "{\"properties\":{\"__TERN_EXPIRES\":\"soon\"}}",
+                    "{\"body\":\"\",\"properties\":{\"__TERN_EXPIRES\":\"soon\"}}",
                     "__TERN_EXPIRES"),
             List.of("POST", "topics/known/messages?delay=soon", "{}", "delay"),
             List.of("POST", "topics/known/messages?delay=1h&deliver-at=2030-01-01T00:00:00Z", "{}", "delay"),
@@ -64,6 +66,19 @@ final class HttpContract {
             List.of("GET", "topics/known/messages?binary-key=A", "", "binary-key"),
             List.of("GET", "topics/known/messages?binary-key=AP8&key=1", "", "key"),
             List.of("GET", "topics/known/messages/export?binary-key=AP8&key=1", "", "key"),
+            List.of("POST", "topics/known/messages?delay=600", "{\"body\":\"a\"}", "delay"),
+            List.of("POST", "topics/known/messages", "{\"body\":\"a\",\"expireAfter\":300}", "expireAfter"),
+            List.of("POST", "groups/g/take?topic=known&lease=300", "", "lease"),
+            List.of("PUT", "groups/g", "{\"retryDelays\":[10,60]}", "retryDelays"),
+            List.of("PUT", "schedules/s", "{\"every\":\"60000\",\"topic\":\"known\"}", "every"),
+            List.of("POST", "topics/known/messages", "{\"id\":\"42\"}", "body"),
+            List.of("POST", "topics/known/messages", "{\"body\":null}", "body"),
+            List.of("POST", "topics/known/messages/batch", "{\"messages\":[{\"key\":\"42\"}]}", "body"),
+            List.of("POST", "groups/g/dead-letters/discard?text=", "", "text"),
+            List.of("POST", "groups/g/dead-letters/discard?sql=%20", "", "sql"),
+            List.of("POST", "groups/g/dead-letters/discard?plan=", "", "plan"),
+            List.of("POST", "groups/g/take?topic=known&tag=", "", "tag"),
+            List.of("GET", "timed-messages/all?topic=", "", "topic"),
             List.of("PUT", "topics/a%00b", "", "topic"),
             List.of("POST", "groups/g/take", "", "topic"),
             List.of("POST", "groups/g/take?topic=known&tag=a&sql=a%3D1", "", "tag"),
@@ -103,6 +118,8 @@ final class HttpContract {
                         dynamicTest("the priority selects the partition of a priority topic", this::priorities),
                         dynamicTest("a batch by key routes each message as if it were sent alone", this::batchByKey),
                         dynamicTest("a key combines with other filters, and is exported", this::keyWithFilters),
+                        dynamicTest("an ordering key finds messages and dead letters", this::orderingKeys),
+                        dynamicTest("a body in an encoding that is not decoded is rejected", this::encodings),
                         dynamicTest("binary fields are sent, found by key, and follow an edit", this::binaryFields),
                         dynamicTest("a binary key selects the partition", this::binaryKeyRouting),
                         dynamicTest("a flag without a value is honoured", this::bareFlag),
@@ -169,7 +186,8 @@ final class HttpContract {
                 "job=a&delay=1h&at-most=0s",
                 "at-most");
         for (var error : errors.entrySet()) {
-            HttpResponse<String> response = api.send("POST", "topics/keyed/keyed-jobs?" + error.getKey(), "{}");
+            HttpResponse<String> response =
+                    api.send("POST", "topics/keyed/keyed-jobs?" + error.getKey(), "{\"body\":\"\"}");
             assertThat(response.statusCode()).as(response.body()).isEqualTo(400);
             assertThat(response.body()).contains(error.getValue());
         }
@@ -178,12 +196,12 @@ final class HttpContract {
     private void retriedDelayedSends() throws Exception {
         topic("reminders", 2);
         String path = "topics/reminders/messages?request-id=a+1";
-        JsonNode first = api.json("POST", path + "&delay=1h", "{}");
+        JsonNode first = api.json("POST", path + "&delay=1h", "{\"body\":\"\"}");
 
-        assertThat(api.json("POST", path + "&delay=1h", "{}")).isEqualTo(first);
+        assertThat(api.json("POST", path + "&delay=1h", "{\"body\":\"\"}")).isEqualTo(first);
         assertThat(api.get("timed-messages?topic=reminders").findValuesAsText("id"))
                 .containsExactly(first.get("id").asText());
-        assertThat(api.send("POST", path, "{}").body()).contains("request-id", "no delay");
+        assertThat(api.send("POST", path, "{\"body\":\"\"}").body()).contains("request-id", "no delay");
     }
 
     private void sendsKeepJson() throws Exception {
@@ -273,7 +291,7 @@ final class HttpContract {
         topic("split", 5);
         String path = "topics/split/messages";
         List<String> messages = IntStream.range(0, 140)
-                .mapToObj(i -> "{\"%s\":\"k%d\"}".formatted(i % 2 == 0 ? "key" : "orderingKey", i % 70))
+                .mapToObj(i -> "{\"body\":\"\",\"%s\":\"k%d\"}".formatted(i % 2 == 0 ? "key" : "orderingKey", i % 70))
                 .toList();
         JsonNode receipts = api.json("POST", path + "/batch", "{\"messages\":" + messages + "}")
                 .get("items");
@@ -288,15 +306,15 @@ final class HttpContract {
         assertThat(Set.copyOf(api.json(
                                 "POST",
                                 path + "/batch?by-key=false",
-                                "{\"messages\":[{\"key\":\"k0\"},{\"key\":\"k1\"},{\"key\":\"k2\"}]}")
+                                "{\"messages\":[{\"body\":\"\",\"key\":\"k0\"},{\"body\":\"\",\"key\":\"k1\"},{\"body\":\"\",\"key\":\"k2\"}]}")
                         .findValuesAsText("partition")))
                 .hasSize(1);
 
-        String delayedPair = "{\"key\":\"b\",\"delay\":\"1h\"},{\"key\":\"b\"}]}";
+        String delayedPair = "{\"body\":\"\",\"key\":\"b\",\"delay\":\"1h\"},{\"body\":\"\",\"key\":\"b\"}]}";
         assertThat(api.send("POST", path + "/batch?by-key", "{\"messages\":[" + delayedPair)
                         .statusCode())
                 .isEqualTo(400);
-        assertThat(api.send("POST", path + "/batch?by-key", "{\"messages\":[{}," + delayedPair)
+        assertThat(api.send("POST", path + "/batch?by-key", "{\"messages\":[{\"body\":\"\"}," + delayedPair)
                         .body())
                 .contains("unknown-outcome", "1 of 3 messages");
     }
@@ -305,15 +323,15 @@ final class HttpContract {
         api.text("PUT", "topics/urgent", "{\"partitions\":4,\"type\":\"priority\"}");
         String path = "topics/urgent/messages";
         assertThat(List.of(
-                        api.json("POST", path, "{}"),
-                        api.json("POST", path + "?priority=1", "{}"),
-                        api.json("POST", path, "{\"priority\":2}"),
-                        api.json("POST", path + "/batch", "{\"messages\":[{\"priority\":9}]}"),
-                        api.json("POST", path + "?priority=2&partition=2", "{}"),
-                        api.json("POST", path + "?ordering-key=k&partition=1", "{}")))
+                        api.json("POST", path, "{\"body\":\"\"}"),
+                        api.json("POST", path + "?priority=1", "{\"body\":\"\"}"),
+                        api.json("POST", path, "{\"body\":\"\",\"priority\":2}"),
+                        api.json("POST", path + "/batch", "{\"messages\":[{\"body\":\"\",\"priority\":9}]}"),
+                        api.json("POST", path + "?priority=2&partition=2", "{\"body\":\"\"}"),
+                        api.json("POST", path + "?ordering-key=k&partition=1", "{\"body\":\"\"}")))
                 .extracting(receipt -> receipt.findValue("partition").asInt())
                 .containsExactly(0, 1, 2, 3, 2, 1);
-        HttpResponse<String> overridden = api.send("POST", path + "?partition=3", "{}");
+        HttpResponse<String> overridden = api.send("POST", path + "?partition=3", "{\"body\":\"\"}");
         assertThat(overridden.statusCode()).isEqualTo(400);
         assertThat(overridden.body()).contains("partition: 3 (expected: none or 0");
     }
@@ -332,11 +350,53 @@ final class HttpContract {
                 .hasSize(3);
     }
 
+    private void orderingKeys() throws Exception {
+        topic("scans", 1);
+        for (String key : List.of("P'1", "P2")) {
+            api.text("POST", "topics/scans/messages?tag=scan&ordering-key=" + key, "{\"body\":\"" + key + "\"}");
+            String lease = api.json("POST", "groups/history/take?topic=scans&wait=30s", "")
+                    .at("/items/0/lease")
+                    .asText();
+            api.text("POST", "leases/" + lease + "/dead-letter", "");
+        }
+        assertThat(api.get("topics/scans/messages?ordering-key=P'1").findValuesAsText("body"))
+                .containsExactly("P'1");
+        assertThat(api.get("topics/scans/messages?ordering-key=P2&sql=TAGS='scan'%20OR%20TAGS='other'")
+                        .findValuesAsText("body"))
+                .containsExactly("P2");
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(api.get("groups/history/dead-letters?ordering-key=P2")
+                                .findValuesAsText("body"))
+                        .containsExactly("P2"));
+    }
+
+    private void encodings() throws Exception {
+        topic("encoded", 1);
+        List<List<String>> headers = List.of(
+                List.of("Content-Encoding", "gzip"),
+                List.of("Content-Type", "multipart/form-data; boundary=x"),
+                List.of("Content-Type", "application/json; charset=GBK"));
+        try (HttpClient client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            for (List<String> header : headers) {
+                HttpRequest request = api.request("POST", "topics/encoded/messages", "{\"body\":\"\u00e9\"}")
+                        .setHeader(header.get(0), header.get(1))
+                        .build();
+                assertThat(client.send(request, HttpResponse.BodyHandlers.ofString())
+                                .statusCode())
+                        .as("%s", header)
+                        .isEqualTo(415);
+            }
+        }
+        assertThat(api.get("topics/encoded/messages").get("items")).isEmpty();
+    }
+
     private void binaryKeyRouting() throws Exception {
         topic("binary-routed", 4);
         String send = "topics/binary-routed/messages?binary-key=AP8";
         for (int offset = 0; offset < 3; offset++) {
-            assertThat(api.text("POST", send, "{}")).contains("\"offset\":" + offset);
+            assertThat(api.text("POST", send, "{\"body\":\"\"}")).contains("\"offset\":" + offset);
         }
     }
 
@@ -345,7 +405,7 @@ final class HttpContract {
         String binary = """
                 "binary":{"key":"AP/+","nullBody":true,"headers":[{"name":"a","encoding":"base64","value":"/w=="},\
                 {"name":"b","encoding":"text"},{"name":"a","encoding":"text","value":"1"}]}""";
-        api.text("POST", "topics/binary/messages", "{\"id\":\"first\"," + binary + "}");
+        api.text("POST", "topics/binary/messages", "{\"body\":\"\",\"id\":\"first\"," + binary + "}");
         String search = "topics/binary/messages?binary-key=AP_-";
         assertThat(api.text("GET", search, "")).contains(binary);
         assertThat(api.text("GET", search + "&order=oldest", "")).contains(binary);
@@ -398,7 +458,7 @@ final class HttpContract {
                         .get("consumeEnabled")
                         .asBoolean())
                 .isFalse();
-        api.text("POST", "topics/paused/messages", "{}");
+        api.text("POST", "topics/paused/messages", "{\"body\":\"\"}");
         assertThat(api.json("POST", "groups/paused/take?topic=paused&wait=200ms", "")
                         .get("items"))
                 .isEmpty();
@@ -411,7 +471,7 @@ final class HttpContract {
     private void plans() throws Exception {
         topic("planned", 1);
         api.text("PUT", "groups/planned", "{}");
-        JsonNode sent = api.json("POST", "topics/planned/messages", "{}");
+        JsonNode sent = api.json("POST", "topics/planned/messages", "{\"body\":\"\"}");
         JsonNode range = api.get("topics/planned/plans/purge").at("/partitions/0");
         String number = range.get("partitionNumber").asText();
         String bound = "[{\"partitionNumber\":" + number + ",\"offset\":" + range.get("endOffset") + "}]";
@@ -419,7 +479,7 @@ final class HttpContract {
                 "GET",
                 "groups/planned/plans/skip?topic=planned&partition-number=" + number + "&offset=" + sent.get("offset"),
                 "");
-        api.text("POST", "topics/planned/messages", "{}");
+        api.text("POST", "topics/planned/messages", "{\"body\":\"\"}");
 
         JsonNode reset = api.json("POST", "groups/planned/reset", "{\"topic\":\"planned\",\"offsets\":" + bound + "}");
         assertThat(reset.get("skipped").asInt()).isOne();
@@ -459,9 +519,9 @@ final class HttpContract {
     private void retryDelays() throws Exception {
         topic("failed", 1);
         api.text("PUT", "groups/failed", "{\"retriesMax\":1}");
-        api.text("POST", "topics/failed/messages?key=waits", "{}");
+        api.text("POST", "topics/failed/messages?key=waits", "{\"body\":\"\"}");
         api.text("POST", lease("failed") + "/give-back", ""); // for ten seconds
-        api.text("POST", "topics/failed/messages?key=returns", "{}");
+        api.text("POST", "topics/failed/messages?key=returns", "{\"body\":\"\"}");
         JsonNode next = take("failed");
         assertThat(next.findValuesAsText("key")).containsExactly("returns");
         api.text("POST", "leases/" + next.at("/0/lease").asText() + "/give-back?delay=0s&reason=first", "");
@@ -526,9 +586,10 @@ final class HttpContract {
     private void duplicates() throws Exception {
         api.text("PUT", "topics/once", "{\"partitions\":1,\"attributes\":{\"deduplication.window\":\"1h\"}}");
         for (String query : List.of("id=a", "id=b&delay=1h")) {
-            assertThat(api.json("POST", "topics/once/messages?" + query, "{}").has("duplicate"))
+            assertThat(api.json("POST", "topics/once/messages?" + query, "{\"body\":\"\"}")
+                            .has("duplicate"))
                     .isFalse();
-            assertThat(api.json("POST", "topics/once/messages?" + query, "{}")
+            assertThat(api.json("POST", "topics/once/messages?" + query, "{\"body\":\"\"}")
                             .path("duplicate")
                             .asBoolean())
                     .isTrue();
@@ -539,7 +600,7 @@ final class HttpContract {
         topic("leased", 1);
         assertThat(api.send("POST", "groups/leased/take?topic=absent", "").statusCode())
                 .isEqualTo(404);
-        api.text("POST", "topics/leased/messages", "{}");
+        api.text("POST", "topics/leased/messages", "{\"body\":\"\"}");
         String first = "leases/" + take("leased").at("/0/lease").asText();
         String extended = "leases/"
                 + api.json("POST", first + "/extend?lease=100ms", "")
@@ -582,7 +643,7 @@ final class HttpContract {
     private void consumersAreMembers() throws Exception {
         topic("polled", 1);
         api.text("PUT", "groups/polled", "{}");
-        api.text("POST", "topics/polled/messages/batch", "{\"messages\":[{},{}]}");
+        api.text("POST", "topics/polled/messages/batch", "{\"messages\":[{\"body\":\"\"},{\"body\":\"\"}]}");
         assertThat(api.get("groups/polled").get("members").intValue()).isZero();
         assertThat(take("polled")).hasSize(1);
         assertThat(api.get("groups/polled").get("members").intValue()).isOne();
@@ -604,7 +665,7 @@ final class HttpContract {
     private void escapedPaths() throws Exception {
         topic("escaped", 1);
         String id = "a/b+c%2F#?";
-        api.text("POST", "topics/escaped/messages", "{\"id\":\"" + id + "\"}");
+        api.text("POST", "topics/escaped/messages", "{\"body\":\"\",\"id\":\"" + id + "\"}");
         assertThat(api.get("topics/escaped/messages/a%2Fb+c%252F%23%3F")
                         .get("id")
                         .asText())
@@ -614,7 +675,7 @@ final class HttpContract {
     private void mixedBodies() throws Exception {
         topic("mixed", 1);
         api.text("POST", "topics/mixed/messages/batch", """
-                {"messages": [{"body": "MjIAAAFv", "encoding": "base64"}, {"body": "1 2"}, {}, {"body": [1]}]}""");
+                {"messages": [{"body": "MjIAAAFv", "encoding": "base64"}, {"body": "1 2"}, {"body": ""}, {"body": [1]}]}""");
         var request = api.request("POST", "groups/mixed/take?topic=mixed&wait=30s&count=9&encoding=json", "")
                 .header("Accept", "application/json");
         assertThat(api.client().send(request.build(), BodyHandlers.ofString()).body())

@@ -43,14 +43,14 @@ class HttpContractTest {
     void aRequestIdOfADeletedTopicSuppressesNothingInItsSuccessor() throws Exception {
         var api = new HttpApi(fixture.server().httpPorts().get(0), "");
         String send = "topics/recreated/messages?request-id=1&delay=1h";
-        api.text("POST", send, "{}");
+        api.text("POST", send, "{\"body\":\"\"}");
         api.text("DELETE", "topics/recreated", "");
 
-        JsonNode receipt = api.json("POST", send, "{}");
+        JsonNode receipt = api.json("POST", send, "{\"body\":\"\"}");
 
         assertThat(api.get("timed-messages?topic=recreated").findValuesAsText("id"))
                 .containsExactly(receipt.get("id").asText());
-        assertThat(api.json("POST", send, "{}")).isEqualTo(receipt);
+        assertThat(api.json("POST", send, "{\"body\":\"\"}")).isEqualTo(receipt);
     }
 
     @TestFactory

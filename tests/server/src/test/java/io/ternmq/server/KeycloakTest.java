@@ -165,7 +165,7 @@ class KeycloakTest {
         assertThat(logIn(tern, "shop-dev", "shop-password")).as(tern.err()).isZero();
         expireSavedToken();
 
-        assertThat(tern.run("topic", "create", "shop-carts", "--timeout", "30"))
+        assertThat(tern.run("topic", "create", "shop-carts", "--timeout", "30s"))
                 .as(tern.err())
                 .isZero();
         assertThat(asAdmin("audit").lines())
@@ -189,7 +189,7 @@ class KeycloakTest {
         assertThat(logIn(tern, "interns-dev", "secret")).isOne();
         assertThat(tern.err()).contains("[interns/carts] has no rights");
         assertThat(logIn(tern, "teams-dev", "secret")).as(tern.err()).isZero();
-        assertThat(tern.run("pub", "carts", "--body", "hello", "--timeout", "30"))
+        assertThat(tern.run("pub", "carts", "--body", "hello", "--timeout", "30s"))
                 .as(tern.err())
                 .isZero();
     }
@@ -218,7 +218,7 @@ class KeycloakTest {
                 .isZero();
         assertThat(tern.err()).contains("ui_locales=en", "in a browser on this machine");
         expireSavedToken();
-        assertThat(tern.run("topic", "list", "--timeout", "30")).as(tern.err()).isZero();
+        assertThat(tern.run("topic", "list", "--timeout", "30s")).as(tern.err()).isZero();
     }
 
     @Test
@@ -266,7 +266,7 @@ class KeycloakTest {
     /** Runs {@code tern login} while a person follows its instructions, and returns its exit status. */
     private static int logIn(CommandRun tern, String user, String password, String... options) throws Exception {
         List<String> line =
-                new ArrayList<>(List.of("login", "--timeout", "30", "--connect", "http://127.0.0.1:" + httpPort()));
+                new ArrayList<>(List.of("login", "--timeout", "30s", "--connect", "http://127.0.0.1:" + httpPort()));
         line.addAll(List.of(options));
         assertThat(tern.run("--version")).as("which clears the last output").isZero();
         var status = CompletableFuture.supplyAsync(
@@ -297,7 +297,7 @@ class KeycloakTest {
 
     private static String asAdmin(String command) {
         var tern = new CommandRun();
-        String line = command + " --timeout 30 --connect " + server.address() + " --credentials "
+        String line = command + " --timeout 30s --connect " + server.address() + " --credentials "
                 + folder.resolve("data/admin.credentials");
         assertThat(tern.run(line.split(" ", -1))).as(tern.err()).isZero();
         return tern.out();

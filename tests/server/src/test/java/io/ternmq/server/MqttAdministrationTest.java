@@ -108,7 +108,7 @@ final class MqttAdministrationTest {
     }
 
     private String run(String commandLine) {
-        assertThat(tern.run((commandLine + " --timeout 60 --connect " + server.address()).split(" ")))
+        assertThat(tern.run((commandLine + " --timeout 60s --connect " + server.address()).split(" ")))
                 .as(tern::err)
                 .isZero();
         return tern.out();

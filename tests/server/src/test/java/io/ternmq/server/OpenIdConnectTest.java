@@ -217,7 +217,7 @@ class OpenIdConnectTest {
                 () -> login.run(
                         "login",
                         "--timeout",
-                        "30",
+                        "30s",
                         "--connect",
                         "127.0.0.1:" + ports.get(0),
                         "--console",
@@ -230,31 +230,31 @@ class OpenIdConnectTest {
 
         Path saved = folder.resolve(".config/tern/default.login");
         Files.writeString(saved, Files.readString(saved).replaceAll("(?m)^(renew-ms|expires-ms|token)=.*", "$1=0"));
-        assertThat(tern.run("dlq", "retry", "shop-billing", "--all", "--timeout", "30"))
+        assertThat(tern.run("dlq", "retry", "shop-billing", "--all", "--timeout", "30s"))
                 .as(tern.err())
                 .isZero();
         assertThat(tern.run(
                         "topic",
                         "list",
                         "--timeout",
-                        "30",
+                        "30s",
                         "--context",
                         "default",
                         "--connect",
                         "http://127.0.0.1:" + (ports.get(1) - 3)))
                 .isZero();
         assertThat(tern.out()).contains("shop-orders").doesNotContain("payroll");
-        assertThat(tern.run("pub", "shop-bills", "--body", "hello", "--timeout", "30"))
+        assertThat(tern.run("pub", "shop-bills", "--body", "hello", "--timeout", "30s"))
                 .as(tern.err())
                 .isZero();
         assertThat(asAdmin("audit").lines())
                 .anyMatch(line -> line.contains("dlq retry") && line.contains("oidc:shop-ada"));
         assertThat(tern.run("login", "--forget")).isZero();
-        assertThat(tern.run("topic", "list", "--timeout", "30")).isOne();
+        assertThat(tern.run("topic", "list", "--timeout", "30s")).isOne();
     }
 
     private String asAdmin(String command) {
-        var _ = tern.run((command + " --timeout 30 --connect 127.0.0.1:" + ports.get(0) + " --credentials "
+        var _ = tern.run((command + " --timeout 30s --connect 127.0.0.1:" + ports.get(0) + " --credentials "
                         + folder.resolve("admin"))
                 .split(" ", -1));
         return tern.out();

@@ -59,15 +59,14 @@ class RetentionHoldsTest {
         int port = NodePorts.find(1).get(0);
         var api = new HttpApi(port - 3, "");
         String broker = BROKERS.get(0);
-        try (var _ = startHurried(settings("data", port, "server.shards=2"))) {
+        try (var _ = startHurried(settings("data", port, "server.shards=2", "log.retention-time=3600"))) {
             api.text("PUT", "topics/ticks", "{\"partitions\": 1}");
             api.text("PUT", "topics/orders", "{\"partitions\": 1}");
             for (int i = 0; i < 8; i++) {
                 send(api, "orders", broker, 30_000);
             }
 
-            assertThat(api.text("PUT", "settings/log.retention-time", "{\"value\": \"3600\"}"))
-                    .contains("Retention waits an hour");
+            assertThat(api.text("GET", "settings", "")).contains("Retention waits an hour");
             assertThat(api.text("GET", "problems", "")).contains("setting-doubtful");
             for (int minute = 1; minute < 55; minute++) {
                 aheadMs.addAndGet(60_000);
@@ -95,7 +94,7 @@ class RetentionHoldsTest {
         try (TernServer server = startHurried(settings("data", port, "server.shards=2"))) {
             queueCommands(api, port, server.node().router().metadata());
             expireTheRest(api);
-            assertThat(tern.run("backup", backups, "--connect=127.0.0.1:" + port, "--timeout=120"))
+            assertThat(tern.run("backup", backups, "--connect=127.0.0.1:" + port, "--timeout=120s"))
                     .as(tern::err)
                     .isZero();
         }

@@ -153,7 +153,7 @@ class ServiceAccountTest {
 
     private static String asAdmin(ServerFixture server, Path data, String command) {
         var tern = new CommandRun();
-        String line = command + " --timeout 30 --connect " + server.address() + " --credentials "
+        String line = command + " --timeout 30s --connect " + server.address() + " --credentials "
                 + data.resolve("admin.credentials");
         int status = tern.run(line.split(" ", -1));
         assertThat(status == 0 || command.startsWith("health")).as(tern.err()).isTrue();

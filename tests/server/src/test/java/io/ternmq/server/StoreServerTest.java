@@ -204,7 +204,8 @@ class StoreServerTest {
                     .as(denied)
                     .isEqualTo(403);
         }
-        assertThat(admin.send("POST", "topics/TERN_AUDIT/messages", "{}").statusCode())
+        assertThat(admin.send("POST", "topics/TERN_AUDIT/messages", "{\"body\":\"\"}")
+                        .statusCode())
                 .isEqualTo(403);
         assertThat(admin.text("GET", "topics/TERN_AUDIT", "")).contains("retention.time", "retention.size");
         assertThat(admin.send("DELETE", "users/ada", "").body()).contains("at least one administrator");
@@ -308,9 +309,9 @@ class StoreServerTest {
                         + " FROM tern_topic, generate_series(0, 99999) n WHERE name = 'wide'");
         assertRejected(a.send("PUT", "topics/more", "{}"), 400, "at most 100000;");
         assertRejected(a.send("PUT", "topics/orders", "{\"partitions\":99}"), 400, "at most 100000;");
-        assertRejected(a.send("POST", "topics/more/messages", "{}"), 400, "at most 100000;");
+        assertRejected(a.send("POST", "topics/more/messages", "{\"body\":\"\"}"), 400, "at most 100000;");
         a.text("PUT", "topics/orders", "{}");
-        a.text("POST", "topics/orders/messages", "{}");
+        a.text("POST", "topics/orders/messages", "{\"body\":\"\"}");
         try (TernMQ application = TernMQ.open(servers.url())) {
             application.send(Message.to("more").body("from an application"));
         }
@@ -320,7 +321,7 @@ class StoreServerTest {
     private static String withProperties(int count) {
         return IntStream.range(0, count)
                 .mapToObj(n -> "\"p" + n + "\":\"v\"")
-                .collect(Collectors.joining(",", "{\"properties\":{", "}}"));
+                .collect(Collectors.joining(",", "{\"body\":\"\",\"properties\":{", "}}"));
     }
 
     @Test
@@ -333,7 +334,7 @@ class StoreServerTest {
                 "INSERT INTO tern_part (topic, no, log, first, earlier) SELECT id, 0, 0, 0, ''"
                         + " FROM tern_topic WHERE name = '%REPLY%'");
         a.text("PUT", "groups/billing", "{\"retriesMax\":0}");
-        String id = a.json("POST", "topics/orders/messages", "{}")
+        String id = a.json("POST", "topics/orders/messages", "{\"body\":\"\"}")
                 .findValuesAsText("id")
                 .get(0);
         a.text("POST", lease(take(a, "count=1"), 0) + "/give-back", "");
@@ -345,7 +346,7 @@ class StoreServerTest {
             }
             assertRejected(a.send("PUT", "schedules/tick", target + ",\"every\":\"1h\"}"), 403, "not internal");
         }
-        assertRejected(a.send("POST", replies + "/messages", "{}"), 403, "not internal");
+        assertRejected(a.send("POST", replies + "/messages", "{\"body\":\"\"}"), 403, "not internal");
         assertRejected(a.send("POST", "groups/billing/take?topic=%25REPLY%25", ""), 403, "not internal");
 
         a.text("PUT", "users/ada", "{\"role\":\"admin\",\"password\":\"a good one\"}");
@@ -470,7 +471,7 @@ class StoreServerTest {
     }
 
     private void fallBehind(String group) throws Exception {
-        b.text("POST", "topics/orders/messages", "{}");
+        b.text("POST", "topics/orders/messages", "{\"body\":\"\"}");
         b.text("PUT", "groups/" + group, "{}");
         b.text("POST", "groups/" + group + "/reset", "{\"topic\":\"orders\",\"to\":\"earliest\"}");
     }
@@ -495,7 +496,7 @@ class StoreServerTest {
     void anOutageOfTheDatabaseIsReportedAndHealsByItself() throws Exception {
         try (DatabaseServer database = DatabaseServer.durable(DatabaseKind.POSTGRESQL)) {
             start(database);
-            a.text("POST", "topics/orders/messages", "{}");
+            a.text("POST", "topics/orders/messages", "{\"body\":\"\"}");
             String lease = lease(take(a, "lease=1h"), 0);
             database.kill();
             for (String path :

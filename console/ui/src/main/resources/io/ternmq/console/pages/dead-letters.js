@@ -31,12 +31,12 @@ const DISCARD = {
   some: phrase('Discard {n} message{n:s}?'), all: phrase('Discard {n} dead letter{n:s} of {group}?'),
 };
 const CAUSES_SHOWN_MAX = 8;
-const NO_FILTER = { error: '', topic: '', key: '', text: '', sql: '', from: '', to: '', left: '', cursor: '' };
+const NO_FILTER = { error: '', topic: '', key: '', 'ordering-key': '', text: '', sql: '', from: '', to: '', left: '', cursor: '' };
 const instant = (local) => (local && !Number.isNaN(Date.parse(local)) ? new Date(local).toISOString() : undefined);
 /** The one filter of the list, the counts, the export and the actions on many dead letters. */
 function filters() {
   const { error, topic, key, text, sql, from, to: end } = route.query;
-  return { error, topic, key, text, sql, from: instant(from), to: instant(end) };
+  return { error, topic, key, 'ordering-key': route.query['ordering-key'], text, sql, from: instant(from), to: instant(end) };
 }
 const isFiltered = () => Object.values(filters()).some(Boolean);
 const planOf = (group, more, signal) => get('dead-letters/plan', { group, ...more }, signal);
@@ -102,6 +102,7 @@ export const DeadLetters = defineComponent(() => {
         filterField(t('Error contains'), 'error', { isWide: true }),
         filterField(t('Original topic'), 'topic'),
         filterField(t('Key'), 'key'),
+        filterField(t('Ordering key'), 'ordering-key'),
         filterField(t('Body contains'), 'text', { isWide: true }),
         filterField(t('SQL filter'), 'sql', { isWide: true, placeholder: "region = 'north'" }),
         filterField(t('Start time'), 'from', { type: 'datetime-local' }),

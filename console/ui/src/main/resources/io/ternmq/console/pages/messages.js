@@ -28,7 +28,6 @@ const HINTS = { text: 'paid', field: 'customer.id=42', 'key-field': 'id=42', key
 /** The search as a parameter of the REST API. */
 function filterOf(by, q) {
   if (!q) return {};
-  if (by === 'ordering-key') return { sql: `__SHARDINGKEY = '${q.replaceAll("'", "''")}'` };
   return { [by && by !== 'id' ? by : 'text']: by === 'binary-key' ? base64Of(q) : q };
 }
 

@@ -1,8 +1,10 @@
 package io.ternmq.protocol.message;
 
+import io.ternmq.admin.MessageKeys;
+
 /** The system property names shared by RocketMQ clients and brokers. */
 public final class PropertyNames {
-    public static final String KEYS = "KEYS";
+    public static final String KEYS = MessageKeys.PROPERTY;
     public static final String TAGS = "TAGS";
     public static final String UNIQUE_KEY = "UNIQ_KEY";
     public static final String WAIT_STORED = "WAIT";
@@ -27,7 +29,7 @@ public final class PropertyNames {
     public static final String TRACE_ON = "TRACE_ON";
     public static final String CLUSTER = "CLUSTER";
     public static final String INNER_NUM = "INNER_NUM";
-    public static final String SHARDING_KEY = "__SHARDINGKEY";
+    public static final String SHARDING_KEY = MessageKeys.ORDERING_KEY_PROPERTY;
     public static final String TIMER_DELIVER_MS = "TIMER_DELIVER_MS";
     public static final String TIMER_DELAY_SECONDS = "TIMER_DELAY_SEC";
     public static final String TIMER_DELAY_MS = "TIMER_DELAY_MS";

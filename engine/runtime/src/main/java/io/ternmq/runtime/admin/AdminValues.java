@@ -66,10 +66,11 @@ final class AdminValues {
 
     static MessageQuery.Filter filter(MessageSelection selection) {
         return new MessageQuery.Filter(
-                selection.tag().orElse(null),
-                selection.sql().orElse(null),
-                selection.text().orElse(null),
-                selection.key().orElse(null));
+                        selection.tag().orElse(null),
+                        selection.sql().orElse(null),
+                        selection.text().orElse(null),
+                        selection.key().orElse(null))
+                .withOrderingKey(selection.orderingGroup().orElse(null));
     }
 
     /** @throws InvalidRequestException if a property is reserved or cannot be stored */

@@ -8,10 +8,10 @@ import io.ternmq.admin.AlertAdmin.TestResult;
 import io.ternmq.admin.AlertMetric;
 import io.ternmq.admin.AlertRule;
 import io.ternmq.admin.Reading;
+import io.ternmq.admin.text.DurationText;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Problem;
-import io.ternmq.http.call.TimeText;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -50,8 +50,8 @@ public final class AlertResource {
                     rule.above(),
                     rule.of(),
                     rule.except(),
-                    TimeText.format(Duration.ofMillis(rule.forMs())),
-                    TimeText.format(Duration.ofMillis(rule.repeatMs())),
+                    DurationText.formatField(rule.forMs()),
+                    DurationText.formatField(rule.repeatMs()),
                     rule.channels(),
                     rule.enabled());
         }
@@ -181,7 +181,7 @@ public final class AlertResource {
     private static long parseMs(String field, @Nullable String text, long defaultMs) {
         return text == null
                 ? defaultMs
-                : TimeText.require(field, text, "a duration such as 5m or PT1H30M")
+                : DurationText.require(field, text, "a duration such as 5m or PT1H30M")
                         .toMillis();
     }
 }

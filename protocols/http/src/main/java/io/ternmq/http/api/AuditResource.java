@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** REST resource for the audit log, which covers all protocols. */
 public final class AuditResource {
     private static final Parameter<String> TEXT =
-            Parameter.text("text", "Only entries that contain this text in any letter case, such as a group name.");
+            Parameter.filter("text", "Only entries that contain this text in any letter case, such as a group name.");
     private static final TypeReference<LinkedHashMap<String, Object>> MEMBERS = new TypeReference<>() {};
 
     private AuditResource() {}

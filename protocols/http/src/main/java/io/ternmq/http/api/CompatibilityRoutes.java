@@ -27,7 +27,7 @@ public final class CompatibilityRoutes {
     private static final String NAME_SERVER = HttpCall.BASE + "/nameserver";
     private static final int SHOWN_MAX = 100;
     private static final Parameter<String> TOPIC =
-            Parameter.text("topic", "The topic.").required();
+            Parameter.filter("topic", "The topic.").required();
 
     private final Identity identity;
     private final SendResource sends;

@@ -38,7 +38,7 @@ public final class DeadLetterResource {
 
     private static final Parameter<MessageResource.Order> ORDER =
             Parameter.oneOf("order", MessageResource.Order.class, "The sort order; newest first by default.");
-    private static final Parameter<String> GROUP = Parameter.text("group", "Only dead letters of this group.");
+    private static final Parameter<String> GROUP = Parameter.filter("group", "Only dead letters of this group.");
 
     private static final Parameter<Long> JOB = Parameter.count("job", "The job's id.");
 
@@ -47,23 +47,25 @@ public final class DeadLetterResource {
             "Only dead letters whose last error contains this text, in which * stands for any text. If it is empty, only"
                     + " those without an error.");
     private static final Parameter<String> TOPIC =
-            Parameter.text("topic", "Only dead letters from this original topic.");
+            Parameter.filter("topic", "Only dead letters from this original topic.");
     private static final Parameter<Instant> FROM =
             Parameter.time("from", "Only those dead-lettered at or after this time.");
     private static final Parameter<Instant> TO = Parameter.time("to", "Only those dead-lettered before this time.");
-    private static final Parameter<String> KEY = Parameter.text("key", "Only messages that have this key.");
-    private static final Parameter<?>[] FILTER = {ERROR, TOPIC, FROM, TO, KEY, TAG, SQL, TEXT};
+    private static final Parameter<String> KEY = Parameter.filter("key", "Only messages that have this key.");
+    private static final Parameter<?>[] FILTER = {
+        ERROR, TOPIC, FROM, TO, KEY, TAG, SQL, TEXT, MessageResource.ORDERING_KEY
+    };
     private static final Parameter<Boolean> LEFT = Parameter.flag("left", "Only dead letters that are unresolved.");
-    private static final Parameter<String> PLAN = Parameter.text(
+    private static final Parameter<String> PLAN = Parameter.filter(
             "plan", "The value 'plan' of /dead-letters/plan. Dead letters that have arrived since are left alone.");
     private static final Parameter<String> PLANNED_GROUP =
-            Parameter.text("group", "The group.").required();
+            Parameter.filter("group", "The group.").required();
     private static final Parameter<Planned> ACTION = Parameter.oneOf(
             "action",
             Planned.class,
             "The intended action, whose target is checked. A purge takes no filter, and also counts resolved dead letters.");
     private static final Parameter<String> TARGET =
-            Parameter.text("target", "The topic that a redrive would send to, instead of the original ones.");
+            Parameter.filter("target", "The topic that a redrive would send to, instead of the original ones.");
 
     private DeadLetterResource() {}
 
@@ -222,7 +224,8 @@ public final class DeadLetterResource {
                 topic == null ? null : List.of(topic),
                 call.get(FROM),
                 call.get(TO),
-                new MessageQuery.Filter(call.get(TAG), call.get(SQL), call.get(TEXT), call.get(KEY)),
+                new MessageQuery.Filter(call.get(TAG), call.get(SQL), call.get(TEXT), call.get(KEY))
+                        .withOrderingKey(call.get(MessageResource.ORDERING_KEY)),
                 0,
                 false);
     }

@@ -44,16 +44,16 @@ public final class EventResource {
     private static final int MESSAGES_MAX = 100;
 
     private static final int BODY_BYTES_MAX = 4 * 1024;
-    private static final Parameter<String> TOPIC = Parameter.text("topic", "Also streams this topic's state.");
-    private static final Parameter<String> GROUP = Parameter.text("group", "Also streams this group's state.");
-    private static final Parameter<String> TAIL = Parameter.text("tail", "Also streams new messages of this topic.");
-    private static final Parameter<String> TAG = Parameter.text("tag", "Only new messages that have this tag.");
+    private static final Parameter<String> TOPIC = Parameter.filter("topic", "Also streams this topic's state.");
+    private static final Parameter<String> GROUP = Parameter.filter("group", "Also streams this group's state.");
+    private static final Parameter<String> TAIL = Parameter.filter("tail", "Also streams new messages of this topic.");
+    private static final Parameter<String> TAG = Parameter.filter("tag", "Only new messages that have this tag.");
     private static final Parameter<String> SQL =
-            Parameter.text("sql", "Only new messages whose properties match this SQL92 expression.");
+            Parameter.filter("sql", "Only new messages whose properties match this SQL92 expression.");
     private static final Parameter<String> TEXT =
-            Parameter.text("text", "Only new messages whose body contains this text.");
+            Parameter.filter("text", "Only new messages whose body contains this text.");
 
-    private static final Parameter<String> KEY = Parameter.text("key", "Only new messages that have this key.");
+    private static final Parameter<String> KEY = Parameter.filter("key", "Only new messages that have this key.");
 
     private final AtomicInteger streams = new AtomicInteger();
     private final Map<String, Integer> userStreams = new ConcurrentHashMap<>();
@@ -71,7 +71,7 @@ public final class EventResource {
                                 + "'topic' and 'group' for the requested topic and group. Every second: 'messages' with an "
                                 + "array of new messages, their bodies truncated to 4 KiB. The filters and encoding require"
                                 + " tail. Without the reader role, only tail is allowed, and only 'messages' is sent.")
-                .with(TOPIC, GROUP, TAIL, KEY, TAG, SQL, TEXT, MessageResource.ENCODING)
+                .with(TOPIC, GROUP, TAIL, KEY, TAG, SQL, TEXT, MessageResource.ENCODING, MessageResource.ORDERING_KEY)
                 .requires(RequiredRole.LOGIN)
                 .responds(ResponseSchema.text(EVENT_STREAM), this::listen));
     }
@@ -144,7 +144,8 @@ public final class EventResource {
                             null,
                             null,
                             null,
-                            new MessageQuery.Filter(call.get(TAG), call.get(SQL), call.get(TEXT), call.get(KEY)),
+                            new MessageQuery.Filter(call.get(TAG), call.get(SQL), call.get(TEXT), call.get(KEY))
+                                    .withOrderingKey(call.get(MessageResource.ORDERING_KEY)),
                             BODY_BYTES_MAX);
         }
 

@@ -4,9 +4,8 @@ import io.ternmq.admin.DefinitionAdmin.GroupDefinition;
 import io.ternmq.admin.common.DeclaredTopics;
 import io.ternmq.admin.common.FairAttributes;
 import io.ternmq.admin.common.GroupPause;
+import io.ternmq.admin.text.DurationText;
 import io.ternmq.http.call.ProblemException;
-import io.ternmq.http.call.TimeText;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,7 +50,7 @@ public record GroupEntry(
                         ? null
                         : delaysMs.stream()
                                 .limit(count)
-                                .map(ms -> TimeText.format(Duration.ofMillis(ms)))
+                                .map(ms -> DurationText.formatField(ms))
                                 .toList(),
                 null,
                 attributes.isEmpty() ? null : attributes);

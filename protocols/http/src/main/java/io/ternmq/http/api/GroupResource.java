@@ -10,13 +10,13 @@ import io.ternmq.admin.Page;
 import io.ternmq.admin.common.DeclaredTopics;
 import io.ternmq.admin.common.FirstItems;
 import io.ternmq.admin.common.KeyChange;
+import io.ternmq.admin.text.DurationText;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
-import io.ternmq.http.call.TimeText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -28,13 +28,14 @@ import org.jspecify.annotations.Nullable;
 public final class GroupResource {
     private static final String GROUPS = HttpCall.BASE + "/groups";
     private static final String GROUP = GROUPS + "/{group}";
-    private static final Parameter<String> TEXT = Parameter.text("text", "Only groups whose names contain this text.");
+    private static final Parameter<String> TEXT =
+            Parameter.filter("text", "Only groups whose names contain this text.");
 
     private static final Parameter<GroupAdmin.Sort> SORT =
             Parameter.oneOf("sort", GroupAdmin.Sort.class, "The sort order; by name by default.");
 
     private static final Parameter<String> ONLY_GROUP =
-            Parameter.text("group", "Only consumers and producers of that group.");
+            Parameter.filter("group", "Only consumers and producers of that group.");
 
     private static final int IN_FLIGHT_DEFAULT = 100;
 
@@ -67,7 +68,7 @@ public final class GroupResource {
 
         static List<Long> delaysMs(List<String> delays) {
             return delays.stream()
-                    .map(text -> TimeText.require("retryDelays", text, "durations such as 10s or PT1M"))
+                    .map(text -> DurationText.require("retryDelays", text, "durations such as 10s or PT1M"))
                     .map(Duration::toMillis)
                     .toList();
         }
@@ -243,7 +244,7 @@ public final class GroupResource {
         String duration = call.body(PauseBody.class, new PauseBody(null)).duration;
         Long durationMs = duration == null
                 ? null
-                : TimeText.require("duration", duration, "a duration such as 10m or PT1H")
+                : DurationText.require("duration", duration, "a duration such as 10m or PT1H")
                         .toMillis();
         call.respond(admin -> admin.groups().pause(call.path("group"), durationMs));
     }

@@ -19,10 +19,10 @@ public final class HistoryResource {
             HistoryMetric.class,
             "The metric: messages per second (sent, given), or the backlog in messages (lag) or "
                     + "seconds (waiting).");
-    private static final Parameter<String> TOPIC = Parameter.text("topic", "Only this topic.");
-    private static final Parameter<String> GROUP = Parameter.text("group", "Only this group.");
+    private static final Parameter<String> TOPIC = Parameter.filter("topic", "Only this topic.");
+    private static final Parameter<String> GROUP = Parameter.filter("group", "Only this group.");
     private static final Parameter<String> OF =
-            Parameter.text("of", "Shorthand: the topic for the metric sent, the group for the other metrics.");
+            Parameter.filter("of", "Shorthand: the topic for the metric sent, the group for the other metrics.");
     private static final Parameter<Span> SPAN =
             Parameter.oneOf("span", Span.class, "The last hour, every 10 s; the last day or month, every 5 min.");
 

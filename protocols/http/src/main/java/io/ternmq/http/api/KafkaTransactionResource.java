@@ -12,7 +12,7 @@ import java.util.List;
 /** REST resource for the open transactions of Kafka's producers. */
 public final class KafkaTransactionResource {
     private static final String PATH = HttpCall.BASE + "/kafka-transactions";
-    private static final Parameter<String> TOPIC = Parameter.text("topic", "Only what holds back this topic.");
+    private static final Parameter<String> TOPIC = Parameter.filter("topic", "Only what holds back this topic.");
 
     /** Not a path segment, because an id can be any text, such as {@code ..}. */
     private static final Parameter<String> ID = Parameter.text("transactionalId", "The producer's transactional id.")

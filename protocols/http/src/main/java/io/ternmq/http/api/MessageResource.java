@@ -47,25 +47,39 @@ public final class MessageResource {
     private static final Parameter<Instant> FROM =
             Parameter.time("from", "Only messages stored at or after this time.");
     private static final Parameter<Instant> TO = Parameter.time("to", "Only messages stored before this time.");
-    private static final Parameter<String> KEY = Parameter.text(
+    private static final Parameter<String> KEY = Parameter.filter(
             "key",
             "Only messages that have this key. Without other filters, order and cursor, the key index gives the newest ones as a single page.");
     private static final Parameter<byte[]> BINARY_KEY =
             Parameter.bytes("binary-key", "Like key, for a key of any bytes.");
-    static final Parameter<String> TAG = Parameter.text("tag", "Only messages that have this tag.");
+    static final Parameter<String> ORDERING_KEY =
+            Parameter.filter("ordering-key", "Only messages that were sent with this ordering key.");
+    static final Parameter<String> TAG = Parameter.filter("tag", "Only messages that have this tag.");
     static final Parameter<String> SQL =
-            Parameter.text("sql", "Only messages whose properties match this SQL92 expression.");
-    static final Parameter<String> TEXT = Parameter.text("text", "Only messages whose body contains this text.");
-    private static final Parameter<String> FIELD = Parameter.text(
+            Parameter.filter("sql", "Only messages whose properties match this SQL92 expression.");
+    static final Parameter<String> TEXT = Parameter.filter("text", "Only messages whose body contains this text.");
+    private static final Parameter<String> FIELD = Parameter.filter(
             "field", "Only messages whose JSON or decoded body has this value at this path, such as customer.id=42.");
-    private static final Parameter<String> KEY_FIELD = Parameter.text(
+    private static final Parameter<String> KEY_FIELD = Parameter.filter(
             "key-field", "Like field, for a JSON or decoded key. Without a path, the value is the whole key.");
     static final Parameter<Integer> BODY_MAX =
             Parameter.number("body-max", 0, BODY_BYTES_MAX, "Truncates each body to this many bytes.");
 
     /** If any of these parameters is present, a search by key scans the topic instead of using the key index. */
     private static final List<Parameter<?>> SCANNING = List.of(
-            ORDER, PARTITION, PARTITION_NUMBER, OFFSET, FROM, TO, TAG, SQL, TEXT, FIELD, KEY_FIELD, HttpCall.CURSOR);
+            ORDER,
+            PARTITION,
+            PARTITION_NUMBER,
+            OFFSET,
+            FROM,
+            TO,
+            TAG,
+            SQL,
+            TEXT,
+            FIELD,
+            KEY_FIELD,
+            ORDERING_KEY,
+            HttpCall.CURSOR);
 
     private MessageResource() {}
 
@@ -97,14 +111,15 @@ public final class MessageResource {
                                 FIELD,
                                 KEY_FIELD,
                                 HttpCall.CURSOR,
-                                HttpCall.LIMIT)
+                                HttpCall.LIMIT,
+                                ORDERING_KEY)
                         .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.search(MessageJson.class),
                                 MessageDecoding.responding(MessageResource::browse)),
                 Operation.get(MESSAGES + "/export", "Exports the matching messages of a topic to a file, in order.")
                         .with(ORDER, PARTITION, PARTITION_NUMBER, OFFSET, FROM, TO, KEY, TAG, SQL, TEXT)
-                        .with(MessageExport.FORMAT, MessageExport.COUNT_MAX, BINARY_KEY, FIELD, KEY_FIELD)
+                        .with(MessageExport.FORMAT, MessageExport.COUNT_MAX, BINARY_KEY, FIELD, KEY_FIELD, ORDERING_KEY)
                         .requires(RequiredRole.LOGIN)
                         .responds(MessageExport.SHAPE, MessageResource::export),
                 Operation.get(
@@ -113,7 +128,7 @@ public final class MessageResource {
                                         + " Without a cursor, it begins at the topic's end. The response always has next,"
                                         + " and paused if more messages are waiting.")
                         .with(PARTITION, PARTITION_NUMBER, FROM, TO, KEY, TAG, SQL, TEXT, BINARY_KEY, FIELD, KEY_FIELD)
-                        .with(BODY_MAX, ENCODING, HttpCall.CURSOR, HttpCall.LIMIT)
+                        .with(BODY_MAX, ENCODING, HttpCall.CURSOR, HttpCall.LIMIT, ORDERING_KEY)
                         .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.search(MessageJson.class),
@@ -222,7 +237,8 @@ public final class MessageResource {
                 call.get(FROM),
                 call.get(TO),
                 call.get(OFFSET),
-                new MessageQuery.Filter(call.get(TAG), call.get(SQL), text, key(call)),
+                new MessageQuery.Filter(call.get(TAG), call.get(SQL), text, key(call))
+                        .withOrderingKey(call.get(ORDERING_KEY)),
                 bodyMax);
     }
 

@@ -24,14 +24,14 @@ public final class MqttResource {
     private static final int BODY_BYTES_DEFAULT = 4_096;
 
     private static final Parameter<String> CLIENT = Parameter.text("client", "The client id.");
-    private static final Parameter<String> PREFIX = Parameter.text("prefix", "Only client ids that begin with this.");
-    private static final Parameter<String> USER = Parameter.text("user", "Only the sessions of this user.");
+    private static final Parameter<String> PREFIX = Parameter.filter("prefix", "Only client ids that begin with this.");
+    private static final Parameter<String> USER = Parameter.filter("user", "Only the sessions of this user.");
     private static final Parameter<Boolean> CONNECTED =
             Parameter.flag("connected", "Only connected sessions if true, only offline ones if false.");
     private static final Parameter<String> TOPIC =
-            Parameter.text("topic", "Only subscriptions that match this MQTT topic name.");
+            Parameter.filter("topic", "Only subscriptions that match this MQTT topic name.");
     private static final Parameter<String> FILTER =
-            Parameter.text("filter", "An MQTT topic name or filter. In a URL, # is %23 and + is %2B.");
+            Parameter.filter("filter", "An MQTT topic name or filter. In a URL, # is %23 and + is %2B.");
     private static final Parameter<Integer> BODY_MAX = Parameter.number(
             "body-max", 0, 4 * 1024 * 1024, "Truncates each body to this many bytes; 4096 by default.");
 

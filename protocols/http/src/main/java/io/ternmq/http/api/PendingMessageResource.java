@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class PendingMessageResource {
     private static final String TIMED = HttpCall.BASE + "/timed-messages";
     private static final String TRANSACTIONS = HttpCall.BASE + "/transactions";
-    private static final Parameter<String> TOPIC = Parameter.text("topic", "Only messages for this topic.");
-    private static final Parameter<String> TEXT = Parameter.text("text", "Only messages with this id or key.");
+    private static final Parameter<String> TOPIC = Parameter.filter("topic", "Only messages for this topic.");
+    private static final Parameter<String> TEXT = Parameter.filter("text", "Only messages with this id or key.");
     private static final Parameter<Long> TRANSACTION = Parameter.count("transaction", "The transaction's id.");
 
     private PendingMessageResource() {}

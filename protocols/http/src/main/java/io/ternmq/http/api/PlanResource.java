@@ -6,13 +6,13 @@ import io.ternmq.admin.common.GroupDeletionPlan;
 import io.ternmq.admin.common.NumberedPartition;
 import io.ternmq.admin.common.PurgePlan;
 import io.ternmq.admin.common.TopicDeletionPlan;
+import io.ternmq.admin.text.DurationText;
 import io.ternmq.admin.text.SizeText;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequiredRole;
-import io.ternmq.http.call.TimeText;
 import io.ternmq.protocol.attribute.RetentionPlan;
 import io.ternmq.protocol.attribute.ServerRetentionPlan;
 import io.ternmq.protocol.attribute.TopicSetting;
@@ -32,9 +32,9 @@ public final class PlanResource {
     private static final Parameter<String> LOG_TIME = Parameter.text("time", "The new log.retention-time.");
     private static final Parameter<String> LOG_SIZE = Parameter.text("size", "The new log.retention-size.");
     private static final Parameter<String> ONLY_TOPIC =
-            Parameter.text("topic", "Plans to remove this topic from the group, instead of deleting the group.");
+            Parameter.filter("topic", "Plans to remove this topic from the group, instead of deleting the group.");
     private static final Parameter<String> OF_TOPIC =
-            Parameter.text("topic", "The message's topic.").required();
+            Parameter.filter("topic", "The message's topic.").required();
     private static final Parameter<Integer> PARTITION = Parameter.number(
                     "partition-number", 0, Integer.MAX_VALUE, "Its partition, numbered across all shards.")
             .required();
@@ -81,7 +81,7 @@ public final class PlanResource {
     }
 
     private static void serverRetention(HttpCall call) {
-        long timeMs = TimeText.require("time", call.get(LOG_TIME, "0s"), "a duration such as 7d")
+        long timeMs = DurationText.require("time", call.get(LOG_TIME, "0s"), "a duration such as 7d")
                 .toMillis();
         String size = call.get(LOG_SIZE, "0");
         long bytes =

@@ -1,14 +1,14 @@
 package io.ternmq.http.api;
 
 import io.ternmq.admin.CronForm;
+import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.MissedTicks;
 import io.ternmq.admin.ScheduleAdmin;
+import io.ternmq.admin.text.DurationText;
 import io.ternmq.http.call.BodyText;
-import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RawJson;
-import io.ternmq.http.call.TimeText;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -98,7 +98,7 @@ public record ScheduleBody(
             throw ProblemException.invalid("name", name, "none, or " + scheduleName + " as in the path");
         }
         Map<String, String> all = new LinkedHashMap<>(Objects.requireNonNullElse(properties, Map.of()));
-        put(all, PropertyNames.KEYS, MessageJson.storedKeys(key, keys));
+        put(all, PropertyNames.KEYS, MessageKeys.stored(key, keys));
         put(all, PropertyNames.TAGS, tag);
         put(all, PropertyNames.SHARDING_KEY, orderingKey);
         return new ScheduleAdmin.Schedule(
@@ -127,7 +127,7 @@ public record ScheduleBody(
         requireAbsent("every", cron == null ? null : text, "cron");
         requireAbsent("form", form, "every");
         requireAbsent("timeZone", timeZone, "every");
-        return TimeText.require("every", text, "a duration such as 10m or PT1H30M")
+        return DurationText.require("every", text, "a duration such as 10m or PT1H30M")
                 .toMillis();
     }
 

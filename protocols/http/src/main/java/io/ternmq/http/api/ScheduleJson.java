@@ -5,10 +5,9 @@ import io.ternmq.admin.LastRun;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.MissedTicks;
 import io.ternmq.admin.ScheduleAdmin;
+import io.ternmq.admin.text.DurationText;
 import io.ternmq.http.call.BodyText;
-import io.ternmq.http.call.TimeText;
 import io.ternmq.protocol.message.PropertyNames;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,7 +54,7 @@ public record ScheduleJson(
                 cron == null ? null : cron.expression(),
                 cron == null ? null : cron.form(),
                 cron == null ? null : cron.timeZone(),
-                cron != null ? null : TimeText.format(Duration.ofMillis(schedule.everyMs())),
+                cron != null ? null : DurationText.formatField(schedule.everyMs()),
                 cron != null ? null : Instant.ofEpochMilli(schedule.startMs()),
                 schedule.missed(),
                 Boolean.TRUE.equals(schedule.paused()),

@@ -17,7 +17,7 @@ public final class ScheduleResource {
     private static final String SCHEDULES = HttpCall.BASE + "/schedules";
     private static final String SCHEDULE = SCHEDULES + "/{schedule}";
     private static final Parameter<String> TEXT =
-            Parameter.text("text", "Only schedules whose names contain this text.");
+            Parameter.filter("text", "Only schedules whose names contain this text.");
     private static final Parameter<String> CRON =
             Parameter.text("cron", "A cron expression.").required();
     private static final Parameter<CronForm> FORM = Parameter.oneOf(

@@ -15,7 +15,7 @@ public final class SearchResource {
     private static final int FOUND_MAX = 50;
     private static final int BODY_BYTES_MAX = 1_024;
     private static final Parameter<String> TEXT =
-            Parameter.text("text", "The message's id, or one of its keys.").required();
+            Parameter.filter("text", "The message's id, or one of its keys.").required();
 
     private SearchResource() {}
 

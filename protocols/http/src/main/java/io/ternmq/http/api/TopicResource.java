@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class TopicResource {
     private static final String TOPICS = HttpCall.BASE + "/topics";
     private static final String TOPIC = TOPICS + "/{topic}";
-    private static final Parameter<String> TEXT = Parameter.text("text", "Only topics whose names contain this text.");
+    private static final Parameter<String> TEXT =
+            Parameter.filter("text", "Only topics whose names contain this text.");
     private static final Parameter<Boolean> ALL =
             Parameter.flag("all", "Also lists retry, dead-letter and system topics.");
 

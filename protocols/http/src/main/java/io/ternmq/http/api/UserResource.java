@@ -10,13 +10,13 @@ import io.ternmq.admin.QuotaView;
 import io.ternmq.admin.Right;
 import io.ternmq.admin.Role;
 import io.ternmq.admin.TokenView;
+import io.ternmq.admin.text.DurationText;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
-import io.ternmq.http.call.TimeText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -41,7 +41,7 @@ public final class UserResource {
             .required();
     private static final String KINDS = "topic, group, mqtt or transaction";
     private static final String PATTERNS = "a name, a prefix followed by *, or an MQTT topic filter";
-    private static final Parameter<String> OF_USER = Parameter.text("user", "Tokens of this user only.");
+    private static final Parameter<String> OF_USER = Parameter.filter("user", "Tokens of this user only.");
 
     private UserResource() {}
 
@@ -242,7 +242,7 @@ public final class UserResource {
         RotationBody body = call.body(RotationBody.class);
         String secret = Problem.require("secret", body.secret, "the new secret");
         String expected = "a duration such as 24h";
-        long seconds = TimeText.require("overlap", Problem.require("overlap", body.overlap, expected), expected)
+        long seconds = DurationText.require("overlap", Problem.require("overlap", body.overlap, expected), expected)
                 .toSeconds();
         call.respond(admin -> admin.accounts().rotateSecret(call.path("user"), seconds, secret));
     }
@@ -261,7 +261,7 @@ public final class UserResource {
         Instant end = body.expiresIn == null
                 ? null
                 : Instant.ofEpochMilli(call.timeMs())
-                        .plus(TimeText.require("expiresIn", body.expiresIn, "a duration such as 90d"));
+                        .plus(DurationText.require("expiresIn", body.expiresIn, "a duration such as 90d"));
         call.execute(admin -> admin.accounts().createToken(user, label, end), created -> {
             TokenView view = created.view();
             call.json(201, new NewToken(created.token(), view.id(), view.user(), view.expiresAt()));

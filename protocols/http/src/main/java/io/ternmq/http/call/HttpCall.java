@@ -41,7 +41,7 @@ public final class HttpCall {
             Parameter.number("limit", 1, Page.LIMIT_MAX, "Maximum number of items; 50 by default.");
 
     public static final Parameter<String> BROKER =
-            Parameter.text("broker", "Only the shard with this broker name; all shards by default.");
+            Parameter.filter("broker", "Only the shard with this broker name; all shards by default.");
     public static final int LIMIT_DEFAULT = 50;
 
     private static final int EMPTY_BODY_BYTES_MAX = 64;
@@ -98,6 +98,9 @@ public final class HttpCall {
             }
             query.validate();
             rejectUnexpectedBody();
+            if (incoming.body().length > 0) {
+                BodyEncodings.requireDecoded(request().headers());
+            }
             operation.handler().accept(this);
         } catch (RuntimeException failed) {
             problem(problemOf(deniedOr(failed)));
@@ -219,13 +222,15 @@ public final class HttpCall {
         return context.response();
     }
 
-    /** Returns the request body without copying; it must not be modified. */
+    /** Returns the request body as a message's body. It is not copied, and must not be modified. */
     public byte[] bodyBytes() {
+        BodyEncodings.requireRaw(request(), incoming.body().length);
         return incoming.body();
     }
 
     /** Parses the request body as JSON; rejects a body that does not match the type. */
     public <T> T body(Class<T> type) {
+        BodyEncodings.requireUnicode(request().headers(), incoming.body());
         return Json.read(incoming.body(), type, incoming.memory()::add);
     }
 

@@ -83,24 +83,4 @@ public record MessageJson(
         }
         return shown;
     }
-
-    /**
-     * Returns the value of the KEYS property, built from a request's {@code key} and {@code keys}. Rejects the request
-     * if the two disagree.
-     */
-    public static @Nullable String storedKeys(@Nullable String key, @Nullable List<String> keys) {
-        if (keys == null || keys.isEmpty()) { // generated clients send an empty array for none
-            return key;
-        }
-        for (String one : keys) {
-            if (one == null || !MessageKeys.isValid(one)) {
-                throw ProblemException.invalid("keys", "'" + one + "'", MessageKeys.EXPECTED);
-            }
-        }
-        if (key != null
-                && !MessageKeys.split(MessageKeys.unescape(key)).equals(MessageKeys.split(String.join(" ", keys)))) {
-            throw ProblemException.invalid("key", key, "none, or the same as keys");
-        }
-        return MessageKeys.join(keys);
-    }
 }

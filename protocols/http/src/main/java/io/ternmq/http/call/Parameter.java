@@ -1,5 +1,6 @@
 package io.ternmq.http.call;
 
+import io.ternmq.admin.text.DurationText;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,6 +44,16 @@ public record Parameter<T>(
 
     public static Parameter<String> text(String name, String doc) {
         return new Parameter<>(name, "string", "text", doc, text -> text);
+    }
+
+    /** Creates a text parameter that narrows a request. An empty one, as from an unset variable, is rejected. */
+    public static Parameter<String> filter(String name, String doc) {
+        return new Parameter<>(
+                name,
+                "string",
+                "text that is not empty; for no filter, leave it out",
+                doc,
+                text -> text.isEmpty() ? null : text);
     }
 
     /** Creates a parameter for bytes in standard or URL-safe Base64. */
@@ -91,12 +102,16 @@ public record Parameter<T>(
 
     /** Creates a duration parameter, such as 90s or PT1M30S. */
     public static Parameter<Duration> duration(String name, Duration max, String doc) {
+        String expected = "a duration such as 90s or PT1M30S, at most " + TimeText.formatLimit(max);
         return new Parameter<>(
                 name,
                 "string",
-                "a duration such as 90s or PT1M30S, at most " + TimeText.formatLimit(max),
+                expected,
                 doc,
-                text -> TimeText.duration(text, max));
+                text -> DurationText.parseWithUnit(text, max)
+                        .filter(duration -> duration.compareTo(max) <= 0)
+                        .orElseThrow(() -> ProblemException.invalid(
+                                name, text, expected + DurationText.causeWithUnit(text, max))));
     }
 
     public static <E extends Enum<E>> Parameter<E> oneOf(String name, Class<E> type, String doc) {

@@ -1,26 +1,19 @@
 package io.ternmq.http.call;
 
-import io.ternmq.admin.text.DurationText;
 import io.ternmq.admin.text.InstantText;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.time.temporal.ChronoUnit;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Parses and formats times and durations. */
+/** Parses times, and formats the limits of durations. */
 public final class TimeText {
     private static final Pattern DIGITS = Pattern.compile("\\d{1,15}");
 
-    /**
-     * The limit for years and durations. It is far beyond any practical use, and far below the point where a count of
-     * milliseconds overflows.
-     */
+    /** Far beyond any practical use, and far below the point where a count of milliseconds overflows. */
     private static final int YEARS_MAX = 100_000;
-
-    private static final Duration DURATION_MAX = ChronoUnit.YEARS.getDuration().multipliedBy(YEARS_MAX);
 
     private TimeText() {}
 
@@ -47,26 +40,6 @@ public final class TimeText {
         } catch (IllegalArgumentException ambiguous) {
             return null;
         }
-    }
-
-    /** Parses a duration such as 1500, 90s or PT1M30S; returns null for invalid or negative input, or above the max. */
-    static @Nullable Duration duration(String text, Duration max) {
-        return DurationText.parse(text, max)
-                .filter(duration -> duration.compareTo(max) <= 0)
-                .orElse(null);
-    }
-
-    public static Duration require(String field, String text, String expected) {
-        Duration duration = duration(text, DURATION_MAX);
-        if (duration == null) {
-            throw ProblemException.invalid(field, text, expected + DurationText.cause(text, DURATION_MAX));
-        }
-        return duration;
-    }
-
-    /** Formats a duration in the largest unit that divides it evenly; the inverse of {@link #duration}. */
-    public static String format(Duration duration) {
-        return duration.toMillis() == 0 ? "0s" : DurationText.format(duration.toMillis());
     }
 
     /** Formats a duration in whole hours, seconds or milliseconds. */

@@ -4,6 +4,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.AsciiString;
+import io.ternmq.http.call.BodyEncodings;
 import java.util.Iterator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +49,8 @@ record FastPathHeaders(String host, @Nullable String authorization, int contentB
 
     private static boolean isIgnorable(CharSequence name, CharSequence value) {
         if (HttpHeaderNames.CONTENT_TYPE.contentEqualsIgnoreCase(name)) {
-            return !SendResource.isEnvelope(value.toString());
+            String type = value.toString();
+            return !SendResource.isEnvelope(type) && !BodyEncodings.isForm(type);
         }
         if (HttpHeaderNames.CONNECTION.contentEqualsIgnoreCase(name)) {
             return HttpHeaderValues.KEEP_ALIVE.contentEqualsIgnoreCase(value);

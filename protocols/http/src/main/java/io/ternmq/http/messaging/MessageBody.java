@@ -1,11 +1,11 @@
 package io.ternmq.http.messaging;
 
+import io.ternmq.admin.MessageKeys;
+import io.ternmq.admin.text.DurationText;
 import io.ternmq.http.call.BinaryFieldsJson;
 import io.ternmq.http.call.BodyText;
-import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RawJson;
-import io.ternmq.http.call.TimeText;
 import io.ternmq.node.messaging.Outgoing;
 import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.message.MessageProperties;
@@ -38,6 +38,17 @@ record MessageBody(
     static final MessageBody EMPTY =
             new MessageBody(null, null, null, null, null, null, null, null, null, null, null, null, null, null, null);
 
+    /** Rejects an envelope without a body. It is probably the payload, which would be lost. */
+    void requireBody() {
+        boolean isMissing = body == null || (body.isNull() && encoding != BodyText.Encoding.JSON);
+        if (isMissing && (binary == null || !Boolean.TRUE.equals(binary.nullBody()))) {
+            throw ProblemException.invalid(
+                    "body",
+                    "missing",
+                    "the message's body, or \"\" for an empty one; application/json describes a message");
+        }
+    }
+
     /** Converts this to a message; rejects conflicting properties. */
     Outgoing message(long nowMs, long waitMsMax) {
         byte[] bytes = BodyText.bytes(body, encoding);
@@ -54,7 +65,7 @@ record MessageBody(
             all.putAll(properties);
         }
         put(all, PropertyNames.UNIQUE_KEY, id);
-        put(all, PropertyNames.KEYS, MessageJson.storedKeys(key, keys));
+        put(all, PropertyNames.KEYS, MessageKeys.stored(key, keys));
         put(all, PropertyNames.TAGS, tag);
         put(all, PropertyNames.SHARDING_KEY, orderingKey);
         put(all, PropertyNames.LANE, lane);
@@ -65,7 +76,7 @@ record MessageBody(
             all.put(PropertyNames.PRIORITY, priority.toString());
         }
         if (delay != null) {
-            Duration wait = TimeText.require("delay", delay, "a duration such as 90s or PT1M30S");
+            Duration wait = DurationText.require("delay", delay, "a duration such as 90s or PT1M30S");
             all.put(PropertyNames.TIMER_DELAY_MS, Long.toString(wait.toMillis()));
         }
         if (deliverAt != null && delay != null) {
@@ -87,7 +98,7 @@ record MessageBody(
             all.put(PropertyNames.EXPIRES_AT_MS, Long.toString(Math.max(0, expireAt.toEpochMilli())));
         } else if (expireAfter != null) {
             String expected = "a duration of 1ms to " + TIME_TO_LIVE_MAX.toDays() + "d, such as 90s";
-            Duration timeToLive = TimeText.require("expireAfter", expireAfter, expected);
+            Duration timeToLive = DurationText.require("expireAfter", expireAfter, expected);
             if (timeToLive.compareTo(Duration.ofMillis(1)) < 0 || timeToLive.compareTo(TIME_TO_LIVE_MAX) > 0) {
                 throw ProblemException.invalid("expireAfter", expireAfter, expected);
             }

@@ -37,7 +37,7 @@ public final class ReceiveResource {
     private static final Duration LEASE_DEFAULT = Duration.ofMillis(Receive.LEASE_MS_DEFAULT);
 
     private static final Parameter<String> TOPIC =
-            Parameter.text("topic", "The topic to receive from.").required();
+            Parameter.filter("topic", "The topic to receive from.").required();
     private static final Parameter<Integer> COUNT =
             Parameter.number("count", 1, COUNT_MAX, "Maximum number of messages; 1 by default.");
     private static final Parameter<Duration> WAIT =
@@ -47,11 +47,11 @@ public final class ReceiveResource {
             LEASE_MAX,
             "How long the messages stay invisible to other consumers, unless they are given back; 60s"
                     + " by default.");
-    private static final Parameter<String> TAGS = Parameter.text(
+    private static final Parameter<String> TAGS = Parameter.filter(
             "tag",
             "Only messages with one of these tags, separated by ||; cannot be combined with sql. The "
                     + "group skips the others.");
-    private static final Parameter<String> SQL = Parameter.text(
+    private static final Parameter<String> SQL = Parameter.filter(
             "sql", "Only messages whose properties match this SQL92 expression. The group skips the others.");
     private static final Parameter<BodyText.Encoding> ENCODING = Parameter.oneOf(
             "encoding",

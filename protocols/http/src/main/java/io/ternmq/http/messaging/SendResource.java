@@ -216,7 +216,11 @@ public final class SendResource {
                         either(call, PRIORITY, envelope.priority()),
                         binary(call, envelope.binary()))
                 .message(clock.time(), waitMsMax);
-        return isEnvelope ? message : new Outgoing(call.bodyBytes(), message.properties(), 0, message.bornMs());
+        if (!isEnvelope) {
+            return new Outgoing(call.bodyBytes(), message.properties(), 0, message.bornMs());
+        }
+        envelope.requireBody();
+        return message;
     }
 
     private static @Nullable BinaryFieldsJson binary(HttpCall call, @Nullable BinaryFieldsJson inBody) {
@@ -271,6 +275,7 @@ public final class SendResource {
         long nowMs = clock.time();
         List<Outgoing> bodies =
                 messages.stream().map(message -> message.message(nowMs, 0)).toList();
+        messages.forEach(MessageBody::requireBody);
         send(call, call.path("topic"), bodies, SendOptions.NONE, true);
     }
 

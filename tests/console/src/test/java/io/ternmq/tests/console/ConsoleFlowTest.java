@@ -29,7 +29,7 @@ class ConsoleFlowTest extends FlowScenarios {
     @Test
     void delayedMessagesAreCountedFoundAndNamedInADeletion() {
         console.rest("POST", "topics/later/messages", "{\"key\": \"due-7\", \"delay\": \"1h\", \"body\": \"timer\"}");
-        console.rest("POST", "topics/later/messages", "{\"properties\": {\"DELAY\": \"18\"}}");
+        console.rest("POST", "topics/later/messages", "{\"body\":\"\",\"properties\": {\"DELAY\": \"18\"}}");
 
         page.go(console.page("timed?topic=later"));
         page.sees("2 messages scheduled");
@@ -84,7 +84,7 @@ class ConsoleFlowTest extends FlowScenarios {
     void aResetToAShorterRetentionShowsItsCount(@TempDir Path other) throws IOException {
         try (Console own = Console.start(setup(), other, "log.retention-time=1s")) {
             own.rest("PUT", "settings/log.retention-time", "{\"value\": \"1d\"}");
-            own.rest("POST", "topics/old/messages", "{}");
+            own.rest("POST", "topics/old/messages", "{\"body\":\"\"}");
             await().atMost(WAIT)
                     .until(() -> own.rest("GET", "plans/retention?time=1s", "")
                                     .get("deleted")
@@ -280,7 +280,7 @@ class ConsoleFlowTest extends FlowScenarios {
     @Test
     void aReaderIsOfferedNoChange(@TempDir Path other) throws IOException {
         try (Console own = Console.start(setup(), other)) {
-            own.rest("POST", "topics/mail/messages", "{\"delay\": \"1h\", \"key\": \"reminder\"}");
+            own.rest("POST", "topics/mail/messages", "{\"body\":\"\",\"delay\": \"1h\", \"key\": \"reminder\"}");
             own.rest("PUT", "schedules/nightly", "{\"every\": \"24h\", \"topic\": \"mail\"}");
             own.rest("POST", "alerts/silences", "{\"lasting\": \"2h\", \"reason\": \"moving\"}");
             page.go(own.page("users"));

@@ -170,7 +170,7 @@ final class Server implements AutoCloseable {
     /** Runs a command as the operator, and returns its output. */
     String tern(Object... words) {
         List<Object> command = new ArrayList<>(List.of(words));
-        command.addAll(List.of("--connect", host + ':' + port, "--timeout", 60));
+        command.addAll(List.of("--connect", host + ':' + port, "--timeout", "60s"));
         if (hasUsers()) {
             command.addAll(List.of("--credentials", credentialsFile(User.OPERATOR)));
         }

@@ -41,9 +41,9 @@ class PulledTopicTest {
                     .isEqualTo(lines(browsed, 0, last.stored(), null));
             assertThat(pulled.byId(last.id()).map(MessageFormat::fields)).contains(MessageFormat.fields(last));
             assertThat(pulled.byId(last.offsetId()).map(MessageView::id)).contains(last.id());
-            var text = new TopicListing.Search(null, last.stored().plusSeconds(60), null, "der 1");
+            var text = new TopicListing.Search(null, last.stored().plusSeconds(60), null, null, "der 1");
             assertThat(lines(pulled, 0, text)).hasSize(3).isEqualTo(lines(browsed, 0, text));
-            var earlier = new TopicListing.Search(null, last.stored(), null, null);
+            var earlier = new TopicListing.Search(null, last.stored(), null, null, null);
             assertThat(lines(pulled, 0, earlier)).hasSizeLessThan(12).isEqualTo(lines(browsed, 0, earlier));
             assertThat(pulled.isReadable()).isTrue();
 
@@ -54,7 +54,7 @@ class PulledTopicTest {
     }
 
     private static List<Map<String, Object>> lines(TopicListing listing, long offset, Instant from, String key) {
-        return lines(listing, offset, new TopicListing.Search(from, null, key, null));
+        return lines(listing, offset, new TopicListing.Search(from, null, key, null, null));
     }
 
     private static List<Map<String, Object>> lines(TopicListing listing, long offset, TopicListing.Search search) {

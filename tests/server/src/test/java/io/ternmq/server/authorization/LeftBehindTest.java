@@ -208,7 +208,7 @@ class LeftBehindTest {
             assertThat(server.adminClient.admin().delayed(shop.topic).all()).hasSize(count);
 
             var tern = new CommandRun();
-            String list = "timer list " + shop.topic + " --timeout 60 --connect " + server.fixture.address()
+            String list = "timer list " + shop.topic + " --timeout 60s --connect " + server.fixture.address()
                     + " --credentials " + data.resolve("admin.credentials");
             assertThat(tern.run(list.split(" ", -1))).isZero();
             assertThat(tern.err()).contains("there may be more; --all");

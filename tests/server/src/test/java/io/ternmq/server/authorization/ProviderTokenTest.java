@@ -116,7 +116,7 @@ class ProviderTokenTest {
                         "create",
                         "admin",
                         "--timeout",
-                        "30",
+                        "30s",
                         "--connect",
                         server.address(),
                         "--credentials",
@@ -183,9 +183,10 @@ class ProviderTokenTest {
     @Test
     void rightsAreThoseOfAllGroupsUntilThePersonIsDisabled() throws Exception {
         HttpApi eve = as(token(Map.of("sub", "eve", "groups", List.of("/shop", "auditors", "unknown"))));
-        eve.text("POST", "topics/shop-orders/messages", "{}");
+        eve.text("POST", "topics/shop-orders/messages", "{\"body\":\"\"}");
         eve.get("alerts");
-        assertThat(eve.send("POST", "topics/payroll/messages", "{}").statusCode())
+        assertThat(eve.send("POST", "topics/payroll/messages", "{\"body\":\"\"}")
+                        .statusCode())
                 .isEqualTo(403);
         assertThat(eve.send("POST", "tokens", "{\"user\": \"oidc:eve\"}").statusCode())
                 .isEqualTo(403);
@@ -203,7 +204,7 @@ class ProviderTokenTest {
                 {"grants": [{"kind": "topic", "pattern": "carts", "rights": ["send"]}]}""");
         admin.text("PUT", "users/oidc-group:teams%252Fcarts", "{}");
 
-        as(token(Map.of("groups", List.of("/teams/carts")))).text("POST", "topics/carts/messages", "{}");
+        as(token(Map.of("groups", List.of("/teams/carts")))).text("POST", "topics/carts/messages", "{\"body\":\"\"}");
         for (String other :
                 List.of("/interns/carts", "carts", "teams", "teams/carts/x", "teams\u001fcarts", "teams/shop")) {
             assertThat(status(token(Map.of("groups", List.of(other)))))
@@ -211,7 +212,7 @@ class ProviderTokenTest {
                     .isEqualTo(401);
         }
         assertThat(as(token(Map.of("groups", List.of("teams%2Fcarts"))))
-                        .send("POST", "topics/carts/messages", "{}")
+                        .send("POST", "topics/carts/messages", "{\"body\":\"\"}")
                         .statusCode())
                 .isEqualTo(403);
         assertThat(admin.send("PUT", "users/oidc-group:%2Fteams%2Fcarts", "{}").body())
@@ -223,10 +224,11 @@ class ProviderTokenTest {
         admin.text("PUT", "users/oidc:boss", "{\"role\": \"operator\"}");
         admin.text("PUT", "users/oidc-workload:robot", "{\"role\": \"operator\"}");
         HttpApi pod = as(podToken("boss", "pods", "shop"));
-        pod.text("POST", "topics/pods-events/messages", "{}");
+        pod.text("POST", "topics/pods-events/messages", "{\"body\":\"\"}");
 
         assertThat(pod.get("login").get("name").asText()).isEqualTo("oidc-workload:boss");
-        assertThat(pod.send("POST", "topics/shop-orders/messages", "{}").statusCode())
+        assertThat(pod.send("POST", "topics/shop-orders/messages", "{\"body\":\"\"}")
+                        .statusCode())
                 .isEqualTo(403);
         assertThat(status(podToken("robot"))).isEqualTo(200);
         for (String token : List.of(
@@ -336,7 +338,7 @@ class ProviderTokenTest {
                             .containsPattern("ternmq_waiting_consumers\\S* [1-9]"));
 
             aheadMs.addAndGet(HOUR_S * 1_000);
-            admin.text("POST", "topics/" + topic + "/messages", "{}");
+            admin.text("POST", "topics/" + topic + "/messages", "{\"body\":\"\"}");
 
             assertThat(consumer.getInputStream().read()).isEqualTo(-1);
         }

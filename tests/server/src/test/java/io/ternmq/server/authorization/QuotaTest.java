@@ -950,7 +950,7 @@ class QuotaTest {
                             "--connect",
                             plain.address(),
                             "--timeout",
-                            "60"))
+                            "60s"))
                     .isEqualTo(1);
             assertThat(tern.err()).contains("users: none");
         }
@@ -1042,7 +1042,7 @@ class QuotaTest {
         List<String> all = new ArrayList<>(List.of("user", "quota"));
         all.addAll(List.of(arguments));
         all.addAll(List.of("--credentials", data.resolve("admin.credentials").toString()));
-        all.addAll(List.of("--connect", server.fixture.address(), "--timeout", "60"));
+        all.addAll(List.of("--connect", server.fixture.address(), "--timeout", "60s"));
         return tern.run(all.toArray(String[]::new));
     }
 

@@ -181,7 +181,7 @@ class SecretRotationTest {
                 "--connect",
                 server.fixture.address(),
                 "--timeout",
-                "60"
+                "60s"
             };
             rotate(scene);
 

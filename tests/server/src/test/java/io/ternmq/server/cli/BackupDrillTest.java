@@ -75,8 +75,8 @@ class BackupDrillTest {
                     patiently().until(() -> Instant.now().isAfter(enough.plusSeconds(1)));
 
                     until = Instant.now().minusSeconds(1).truncatedTo(ChronoUnit.MILLIS);
-                    cluster.succeed("tern topic delete payments --timeout 30 --connect " + address(1));
-                    cluster.succeed("tern backup --json --timeout 30 --connect " + address(1));
+                    cluster.succeed("tern topic delete payments --timeout 30s --connect " + address(1));
+                    cluster.succeed("tern backup --json --timeout 30s --connect " + address(1));
                     JsonObject second = JsonObject.read(cluster.output());
                     assertThat(second.number("copiedBytes", -1)).isBetween(1L, second.number("bytes", -1) - 1);
                 } finally {

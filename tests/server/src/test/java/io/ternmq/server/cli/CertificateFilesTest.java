@@ -76,13 +76,13 @@ final class CertificateFilesTest {
     @Test
     void doctorReadsTheFileThatTheServerReads() {
         var _ = tern.run(
-                "doctor", "--json", "--timeout", "60", "--connect", server.address()); // depends on the machine
+                "doctor", "--json", "--timeout", "60s", "--connect", server.address()); // depends on the machine
 
         assertThat(tern.out()).contains("CN=localhost");
     }
 
     private int publish(String name, String address) {
-        return tern.run("pub", "orders", "--body=x", "--timeout=60", "--trust=" + file(name), "--connect=" + address);
+        return tern.run("pub", "orders", "--body=x", "--timeout=60s", "--trust=" + file(name), "--connect=" + address);
     }
 
     private static Stream<Arguments> onEachProtocol(String... names) {

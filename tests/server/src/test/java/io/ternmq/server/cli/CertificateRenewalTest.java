@@ -63,13 +63,13 @@ final class CertificateRenewalTest {
                         .contains("the server's certificate expired on")
                         .doesNotContain("PKIX");
             }
-            assertThat(tern.run("doctor", trust, "--timeout=60", "--connect=" + server.address()))
+            assertThat(tern.run("doctor", trust, "--timeout=60s", "--connect=" + server.address()))
                     .isNotZero();
             assertThat(tern.out())
                     .contains("the server's certificate expired on")
                     .doesNotContain("start the server");
 
-            var _ = tern.run("health", "--timeout=60", "--connect=" + server.address());
+            var _ = tern.run("health", "--timeout=60s", "--connect=" + server.address());
             assertThat(tern.out()).contains("tls.certificate (CN=mq) expired on");
         }
     }
@@ -85,7 +85,7 @@ final class CertificateRenewalTest {
 
     private void awaitHealth(ServerFixture server, Path trusted, String text) {
         await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
-            var _ = tern.run("health", "--trust=" + trusted, "--timeout=60", "--connect=" + server.address());
+            var _ = tern.run("health", "--trust=" + trusted, "--timeout=60s", "--connect=" + server.address());
             assertThat(tern.out()).as(tern::err).contains(text);
         });
     }

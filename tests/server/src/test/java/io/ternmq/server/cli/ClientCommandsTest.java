@@ -112,7 +112,7 @@ class ClientCommandsTest {
         List<String> lines =
                 IntStream.range(0, 5_000).mapToObj(i -> "line " + i).toList();
         tern.succeed("topic create many --partitions 1");
-        String pub = "pub many --key k --tag t --property colour=red --timeout 60 --connect " + server.address();
+        String pub = "pub many --key k --tag t --property colour=red --timeout 60s --connect " + server.address();
         assertThat(tern.withInput(String.join("\n", lines), pub.split(" ", -1))).isEqualTo(ExitStatus.OK);
         assertThat(tern.out()).contains(" at offset 19\nsent 5,000 messages in ");
 
@@ -141,7 +141,7 @@ class ClientCommandsTest {
         List<String> lines =
                 IntStream.range(0, 30_000).mapToObj(i -> "line " + i).toList();
         tern.succeed("topic create spread --partitions 3");
-        String pub = "pub spread --timeout 60 --connect " + server.address();
+        String pub = "pub spread --timeout 60s --connect " + server.address();
         assertThat(tern.withInput(String.join("\n", lines), pub.split(" ", -1))).isEqualTo(ExitStatus.OK);
 
         tern.succeed("list spread --max 40000");
@@ -197,7 +197,7 @@ class ClientCommandsTest {
         List<String> first = ids();
         tern.succeed("sub resumed --group g-resumed --from earliest --count 2 --json");
         assertThat(ids()).hasSize(2).doesNotContainAnyElementsOf(first);
-        tern.fail("sub resumed --group g-resumed --count 1 --wait 1");
+        tern.fail("sub resumed --group g-resumed --count 1 --wait 1s");
         assertThat(tern.err()).contains("0 messages within 1 s (expected: 1)");
     }
 
@@ -213,7 +213,7 @@ class ClientCommandsTest {
     @Test
     void aNewGroupFromTheEndSeesNothingOld() {
         tern.succeed("pub news --body old");
-        tern.fail("sub news --group g-news --from latest --count 1 --wait 1");
+        tern.fail("sub news --group g-news --from latest --count 1 --wait 1s");
         assertThat(tern.out()).isEmpty();
     }
 
@@ -221,7 +221,7 @@ class ClientCommandsTest {
     void deliversLaterWhatIsDelayed() {
         tern.succeed("pub delayed --body now");
         tern.succeed("pub delayed --body later --delay-level 1");
-        tern.succeed("sub delayed --group g-delayed --from earliest --count 2 --wait 60 --json");
+        tern.succeed("sub delayed --group g-delayed --from earliest --count 2 --wait 60s --json");
         assertThat(tern.bodies()).containsExactly("now", "later");
     }
 
@@ -297,7 +297,7 @@ class ClientCommandsTest {
         assertThat(tern.out())
                 .contains("BROKER", "PARTITION", "PREVIOUS", "OFFSET")
                 .doesNotContain("QUEUE");
-        tern.fail("sub ledger --group g-ledger --count 1 --wait 1");
+        tern.fail("sub ledger --group g-ledger --count 1 --wait 1s");
         tern.fail("group describe g-unknown");
         assertThat(tern.err()).contains("group 'g-unknown' does not exist");
         tern.fail("group reset g-ledger --topic t-unknown --to latest");

@@ -51,7 +51,7 @@ class ClusterAddTest {
             await().atMost(LONGEST)
                     .untilAsserted(
                             () -> { // without a quorum, the node answers no client
-                                assertThat(tern.run("cluster", "status", "--connect", known, "--timeout", "1"))
+                                assertThat(tern.run("cluster", "status", "--connect", known, "--timeout", "1s"))
                                         .isEqualTo(1);
                                 assertThat(tern.err()).contains("; trying the node " + known, "there is no leader");
                                 assertThat(tern.out()).contains(known).containsPattern(added + " +silent( +-){4}");

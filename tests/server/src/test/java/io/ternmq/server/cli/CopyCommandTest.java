@@ -126,7 +126,7 @@ class CopyCommandTest {
     }
 
     private List<String> copy(int status, String from, String to, String... more) {
-        String[] arguments = Stream.concat(Stream.of("copy", from, to, "--json", "--retry-for", "10"), Stream.of(more))
+        String[] arguments = Stream.concat(Stream.of("copy", from, to, "--json", "--retry-for", "10s"), Stream.of(more))
                 .toArray(String[]::new);
         assertThat(tern.run(arguments)).as(() -> tern.out() + tern.err()).isEqualTo(status);
         return tern.out()
@@ -646,7 +646,7 @@ class CopyCommandTest {
             assertThat(copy(ExitStatus.FAILED, from, to)).anyMatch(row -> row.startsWith("order resized"));
             copy(ExitStatus.OK, from, to, "--allow-reordering");
 
-            new ServerCommands(from).succeed("sub resized --group billing --from earliest --count 8 --wait 30");
+            new ServerCommands(from).succeed("sub resized --group billing --from earliest --count 8 --wait 30s");
             copy(ExitStatus.OK, from, to);
         }
     }
@@ -699,7 +699,7 @@ class CopyCommandTest {
             sent = all(mq, "plain");
         }
         var source = new ServerCommands(from);
-        source.succeed("sub plain --group export --from earliest --count 2 --wait 30 --json");
+        source.succeed("sub plain --group export --from earliest --count 2 --wait 30s --json");
         URI export = URI.create("http://127.0.0.1:"
                 + servers.get(0).server().httpPorts().get(0) + "/api/v1/topics/plain/messages/export?order=oldest");
         Map<String, String> files = Map.of(

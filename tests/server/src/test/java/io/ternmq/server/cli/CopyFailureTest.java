@@ -86,7 +86,7 @@ class CopyFailureTest {
             blocker.setAutoCommit(false);
             statement.execute("LOCK TABLE tern_log_0, tern_log_1, tern_log_2, tern_log_3, tern_log_4, tern_log_5,"
                     + " tern_log_6, tern_log_7 IN EXCLUSIVE MODE");
-            copy = CompletableFuture.supplyAsync(() -> tern.run("copy", file("from"), to, "--timeout", "1"));
+            copy = CompletableFuture.supplyAsync(() -> tern.run("copy", file("from"), to, "--timeout", "1s"));
             // long enough for the first retry
             await().atMost(Duration.ofMinutes(1))
                     .during(Duration.ofMillis(2_500))

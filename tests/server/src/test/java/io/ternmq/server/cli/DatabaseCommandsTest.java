@@ -45,7 +45,7 @@ class DatabaseCommandsTest {
         assertThat(tern.out()).contains("topic orders: 2 partitions, 1 messages, 1 more are delayed");
         tern.succeed("list orders --key 42 --json");
         assertThat(tern.json().object("properties").text("colour", "")).isEqualTo("red");
-        tern.succeed("sub orders --group billing --from earliest --count 1 --wait 30 --json");
+        tern.succeed("sub orders --group billing --from earliest --count 1 --wait 30s --json");
         assertThat(tern.json().text("body", "")).isEqualTo("hello");
         assertThat(tern.json().text("tag", "")).isEqualTo("paid");
 
@@ -86,7 +86,7 @@ class DatabaseCommandsTest {
         tern.succeed("pub binary --binary-key 0x00ff --header a=1 --header b --header a=0x0001 --null-body");
         tern.succeed("list binary --binary-key 00ff");
         assertThat(tern.out()).endsWith("  keys=0x00ff  (null)\n");
-        tern.succeed("sub binary --group binary-readers --from earliest --count 1 --wait 60 --json");
+        tern.succeed("sub binary --group binary-readers --from earliest --count 1 --wait 60s --json");
         assertThat(tern.out()).contains(binary);
 
         assertThat(tern.withInput(tern.out(), "pub", "binary-imported", "--connect", address, "--json"))
@@ -110,7 +110,7 @@ class DatabaseCommandsTest {
         tern.succeed("topic create codes --queues 1");
         tern.succeed("pub codes --expire-after 1ms --body stale");
         tern.succeed("pub codes --expire-after 1h --body fresh");
-        tern.succeed("sub codes --group g-codes --from earliest --count 1 --wait 60 --json");
+        tern.succeed("sub codes --group g-codes --from earliest --count 1 --wait 60s --json");
         assertThat(tern.bodies()).containsExactly("fresh");
         tern.misuse("pub codes --expire-after 0s --body x");
         tern.misuse("pub codes --expire-after 1s --expire-at 2999-01-01 --body x");
@@ -156,7 +156,7 @@ class DatabaseCommandsTest {
         tern.misuse("list searched --field customer");
         tern.misuse("list searched --id first --text late");
 
-        tern.succeed("sub searched --group searcher --from earliest --count 2 --wait 30");
+        tern.succeed("sub searched --group searcher --from earliest --count 2 --wait 30s");
         await().atMost(Duration.ofSeconds(30)).pollInSameThread().untilAsserted(() -> {
             tern.succeed("trace searched first");
             assertThat(tern.out()).contains("\"id\":42").containsPattern("searcher +done");
@@ -224,7 +224,7 @@ class DatabaseCommandsTest {
         assertThat(tern.out()).startsWith("redrove 0 dead letters");
         tern.succeed("dlq list --json");
         assertThat(tern.out()).contains("\"group\":\"failing\",\"deadLetters\":1,\"redriven\":1,\"left\":0");
-        tern.succeed("sub orders --group after --from earliest --count 2 --wait 30 --json");
+        tern.succeed("sub orders --group after --from earliest --count 2 --wait 30s --json");
         assertThat(tern.out()).contains("REDRIVEN_FROM");
         sendsADeadLetterWithChanges(tern);
         tern.succeed("dlq retry failing --offset 0");
@@ -263,7 +263,7 @@ class DatabaseCommandsTest {
         assertThat(tern.err()).contains("no message with id '" + cancelled + "'");
         tern.succeed("timer move orders " + moved + " --now");
         assertThat(tern.out()).startsWith(moved + " is due ");
-        tern.succeed("sub orders --group late --from earliest --count 5 --wait 30 --json");
+        tern.succeed("sub orders --group late --from earliest --count 5 --wait 30s --json");
         assertThat(tern.out()).contains("\"body\":\"later\"").doesNotContain("never");
         tern.succeed("timer list");
         assertThat(tern.out()).doesNotContain(moved);

@@ -221,7 +221,7 @@ class DlqCommandsTest {
         assertThat(tern.json().number("redriven", -1)).isEqualTo(2);
         tern.succeed("sub chosen --group reader --from earliest --count 8 --json");
         assertThat(tern.bodies()).containsExactlyInAnyOrder("m0", "m1", "m2", "m3", "m0", "m1", "m2", "m3");
-        tern.fail("sub chosen --group reader --count 1 --wait 1");
+        tern.fail("sub chosen --group reader --count 1 --wait 1s");
         tern.fail("dlq redrive g-chosen --offset 4");
         assertThat(tern.err()).contains("no dead letter at offset 4 of group g-chosen (expected: 0..3)");
         tern.fail("dlq redrive g-chosen --id 00112233445566778899AABBCCDDEEFF");

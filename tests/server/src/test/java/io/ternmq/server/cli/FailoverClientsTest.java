@@ -274,7 +274,7 @@ class FailoverClientsTest {
                                             "--body",
                                             "rejected",
                                             "--timeout",
-                                            "1",
+                                            "1s",
                                             "--connect",
                                             address))
                                     .isOne();
@@ -338,7 +338,7 @@ class FailoverClientsTest {
                 Files.writeString(folder.resolve("hosts"), "127.0.0.3 mq.test\n127.0.0.2 mq.test\n127.0.0.1 mq.test\n");
         List<String> command = new ArrayList<>(TestNode.Forked.java());
         command.add(1, "-Djdk.net.hosts.file=" + hosts);
-        command.addAll(List.of("pub", "orders", "--body", "one", "--timeout", "30", "--connect", "mq.test:" + port));
+        command.addAll(List.of("pub", "orders", "--body", "one", "--timeout", "30s", "--connect", "mq.test:" + port));
         try (var standby = standby("b", "server.host=127.0.0.2", "broker.port=" + port)) {
             awaitCurrent(standby);
             Process pub = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -457,7 +457,7 @@ class FailoverClientsTest {
 
         try (var old = standby("a")) {
             awaitCurrent(old);
-            assertThat(old.run("tail --append --timeout 30 --connect " + server.address()))
+            assertThat(old.run("tail --append --timeout 30s --connect " + server.address()))
                     .as(old.output())
                     .isZero();
             assertThat(old.output())

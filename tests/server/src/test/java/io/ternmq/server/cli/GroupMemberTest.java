@@ -42,7 +42,7 @@ class GroupMemberTest {
     @Test
     void twoMembersShareTheQueuesAndTheLastOneTakesAll() {
         var first = new CommandRun();
-        CompletableFuture<Integer> last = sub(first, "--count", "1000", "--wait", "3");
+        CompletableFuture<Integer> last = sub(first, "--count", "1000", "--wait", "3s");
         var second = new CommandRun();
         CompletableFuture<Integer> leaving = sub(second, "--count", "2");
         await().atMost(PATIENCE).until(() -> {
@@ -121,7 +121,7 @@ class GroupMemberTest {
         tern.succeed("user create root --role admin --save " + root);
         tern.succeed("user create ada --role reader --save " + reader + " --credentials " + root);
 
-        tern.succeed("sub T --from earliest --count 1 --wait 60 --credentials " + reader);
+        tern.succeed("sub T --from earliest --count 1 --wait 60s --credentials " + reader);
 
         assertThat(tern.out()).contains("visible");
     }

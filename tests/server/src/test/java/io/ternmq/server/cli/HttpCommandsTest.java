@@ -126,13 +126,13 @@ class HttpCommandsTest {
         tern.fail("list order");
         assertThat(tern.err()).contains("did you mean 'orders'?");
 
-        tern.succeed("sub orders --group billing --from earliest --tag paid --count 1 --wait 30 --json");
+        tern.succeed("sub orders --group billing --from earliest --tag paid --count 1 --wait 30s --json");
         assertThat(tern.json().text("id", "")).isEqualTo(id);
         assertThat(tern.json().text("tag", "")).isEqualTo("paid");
-        tern.succeed("sub orders --group late --count 1 --wait 30");
+        tern.succeed("sub orders --group late --count 1 --wait 30s");
         tern.fail("sub orders --group newcomer --from latest --count 1 --wait 100ms");
         tern.succeed("pub orders --body third");
-        tern.succeed("sub orders --group newcomer --count 1 --wait 30 --json");
+        tern.succeed("sub orders --group newcomer --count 1 --wait 30s --json");
         assertThat(tern.bodies()).containsExactly("third");
 
         try (Receiver receiver = mq.receiver("failing", "orders").open()) {

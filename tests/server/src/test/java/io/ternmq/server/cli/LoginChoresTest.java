@@ -67,10 +67,10 @@ class LoginChoresTest {
         try (var server = ServerFixture.start(folder.resolve("data"), "access=required")) {
             var tern = new ServerCommands(server.address());
             tern.succeed("context add prod --credentials " + folder.resolve("data/admin.credentials"));
-            tern.succeedAlone("user", "list", "--context", "prod", "--timeout", "30");
+            tern.succeedAlone("user", "list", "--context", "prod", "--timeout", "30s");
 
             tern.succeedAlone("context", "use", "prod");
-            tern.succeedAlone("user", "list", "--timeout", "30");
+            tern.succeedAlone("user", "list", "--timeout", "30s");
             tern.succeedAlone("context", "list", "--json");
             assertThat(tern.out()).contains("\"prod\"", "true", server.address());
             tern.fail("user list"); // names an address, which must not get the context's login
@@ -82,7 +82,7 @@ class LoginChoresTest {
             assertThat(tern.err()).contains("context: 'prod' (expected: one of []");
 
             String console = "http://127.0.0.1:" + server.server().httpPorts().get(0);
-            assertThat(tern.alone("login", "--context", "prod", "--connect", console, "--timeout", "30"))
+            assertThat(tern.alone("login", "--context", "prod", "--connect", console, "--timeout", "30s"))
                     .isEqualTo(ExitStatus.FAILED);
             assertThat(tern.err()).as("a login needs no saved context").contains("has no identity provider");
         }
@@ -178,7 +178,7 @@ class LoginChoresTest {
                 var tern = new ServerCommands(address);
                 tern.succeed("topic list" + mutual);
                 tern.succeed("pub orders --body hello --qos 1" + mutual);
-                assertThat(tern.alone(("topic list --timeout 3 --connect " + address + trust).split(" ", -1)))
+                assertThat(tern.alone(("topic list --timeout 3s --connect " + address + trust).split(" ", -1)))
                         .isEqualTo(ExitStatus.FAILED);
             }
         }

@@ -47,7 +47,7 @@ final class MqttPubSubTest {
     }
 
     private static String[] words(String commandLine) {
-        return (commandLine + " --timeout 60")
+        return (commandLine + " --timeout 60s")
                 .replace("SERVER", server.address())
                 .replace("HTTP", "127.0.0.1:" + server.server().httpPorts().get(0))
                 .replace("MQTT", "127.0.0.1:" + mqttPort)
@@ -64,7 +64,7 @@ final class MqttPubSubTest {
     private static CompletableFuture<String> subscribe(String commandLine) {
         var subscriber = new CommandRun();
         var output = CompletableFuture.supplyAsync(
-                () -> subscriber.run(words(commandLine + " --wait 100")) == 0 ? subscriber.out() : subscriber.err(),
+                () -> subscriber.run(words(commandLine + " --wait 100s")) == 0 ? subscriber.out() : subscriber.err(),
                 task -> new Thread(task).start());
         await().atMost(PATIENCE)
                 .until(() -> output.isDone() || subscriber.err().matches("(?s).*(subscribed|following).*"));
@@ -154,7 +154,7 @@ final class MqttPubSubTest {
             commands.succeed("pub d/7/state --body own --retain --client-id 7" + asDevice);
             commands.fail("pub d/8/state --body forged --client-id 7" + asDevice);
             assertThat(commands.err()).contains("may not", "d/8/state", "0x87");
-            commands.succeed("sub d/# --retain --client-id 7 --wait 1" + asDevice);
+            commands.succeed("sub d/# --retain --client-id 7 --wait 1s" + asDevice);
             assertThat(commands.out()).doesNotContain("secret");
             commands.succeed("sub d/# --retain --client-id 7 --count 1" + asDevice);
             assertThat(commands.out()).isEqualTo("d/7/state  own\n");

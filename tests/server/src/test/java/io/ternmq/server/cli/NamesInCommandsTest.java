@@ -48,7 +48,7 @@ class NamesInCommandsTest {
         assertThat(tern.bodies()).containsExactly("first");
         assertThat(tern.out())
                 .contains("\"topic\":\"order.created\"", "\"keys\":\"order 42\",\"keyList\":[\"order 42\"]");
-        shown(tern, "sub order.created --group shop.audit --from earliest --count 2 --wait 30 --json");
+        shown(tern, "sub order.created --group shop.audit --from earliest --count 2 --wait 30s --json");
         assertThat(tern.bodies()).containsExactlyInAnyOrder("first", "second");
         assertThat(shown(tern, "topic list")).contains("order.created");
         assertThat(shown(tern, "topic describe order.created")).contains("order.created");

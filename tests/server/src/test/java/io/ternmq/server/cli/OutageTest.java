@@ -122,7 +122,7 @@ class OutageTest {
             CompletableFuture<Integer> status = CompletableFuture.supplyAsync(
                     () -> pub.runWithInput(input, "pub", "logs", "--connect", server.address()));
 
-            new ServerCommands(server.address()).succeed("sub logs --group g --count 50 --wait 60");
+            new ServerCommands(server.address()).succeed("sub logs --group g --count 50 --wait 60s");
 
             write(lines, "f");
             lines.close();
@@ -139,7 +139,7 @@ class OutageTest {
             tern.succeed("topic create orders");
             List<CommandRun> senders = Stream.generate(CommandRun::new).limit(4).toList();
             List<String> command =
-                    List.of("pub", "orders", "--size", "1MiB", "--count", "12", "--json", "--timeout", "60");
+                    List.of("pub", "orders", "--size", "1MiB", "--count", "12", "--json", "--timeout", "60s");
             String[] arguments = Stream.concat(
                             command.stream(), Stream.of("--retry-for", retryFor, "--connect", server.address()))
                     .toArray(String[]::new);

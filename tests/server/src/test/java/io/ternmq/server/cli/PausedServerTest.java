@@ -45,7 +45,7 @@ class PausedServerTest {
                     .toList();
             Future<?> created = clients.submit(() -> mq.admin().putTopic("payments", 1));
             CommandRun impatient = new CommandRun();
-            assertThat(impatient.run("topic", "list", "--timeout", "4", "--connect", address))
+            assertThat(impatient.run("topic", "list", "--timeout", "4s", "--connect", address))
                     .isNotEqualTo(ExitStatus.OK);
             server.signal("CONT");
 
@@ -62,7 +62,7 @@ class PausedServerTest {
 
     private static String succeed(String command, String address) {
         CommandRun tern = new CommandRun();
-        assertThat(tern.run((command + " --timeout 120 --connect " + address).split(" ")))
+        assertThat(tern.run((command + " --timeout 120s --connect " + address).split(" ")))
                 .as(tern::err)
                 .isEqualTo(ExitStatus.OK);
         return tern.out();

@@ -63,7 +63,7 @@ class ProgramTest {
                 .contains("broker    127.0.0.1:" + port + " and " + (port - 2))
                 .contains(data + ", flush.mode=sync", "recovery  0 bytes of the log read");
         String address = "127.0.0.1:" + port;
-        assertThat(tern.run("pub", "T", "--body", "x", "--timeout", "30", "--connect", address))
+        assertThat(tern.run("pub", "T", "--body", "x", "--timeout", "30s", "--connect", address))
                 .isEqualTo(ExitStatus.OK);
         server.destroy();
         assertThat(server.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
@@ -262,7 +262,7 @@ class ProgramTest {
                     "--from",
                     "earliest",
                     "--wait",
-                    "50",
+                    "50s",
                     "--connect",
                     connect);
 

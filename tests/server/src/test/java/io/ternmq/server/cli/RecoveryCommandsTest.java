@@ -395,7 +395,7 @@ class RecoveryCommandsTest {
             var tern = new ServerCommands(server.address());
             tern.succeed("alert silences --json");
             assertThat(tern.out()).contains("\"id\":\"restore\"", "\"rule\":\"*\"", "\"subject\":\"*\"");
-            alone.alone("doctor", "--timeout", "30", "--connect", server.address());
+            alone.alone("doctor", "--timeout", "30s", "--connect", server.address());
             assertThat(alone.out()).contains("silenced since the restore");
             tern.succeed("alert delete silence restore");
         }

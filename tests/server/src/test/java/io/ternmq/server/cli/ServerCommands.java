@@ -33,7 +33,7 @@ final class ServerCommands {
         return tern.run(Stream.of(
                         Stream.of(commandLine.split(" ", -1)),
                         Stream.of(more),
-                        Stream.of("--timeout", "30", "--connect", address))
+                        Stream.of("--timeout", "30s", "--connect", address))
                 .flatMap(words -> words)
                 .toArray(String[]::new));
     }

@@ -16,7 +16,7 @@ class SettingCommandsTest {
             String http = "http://127.0.0.1:" + server.server().httpPorts().get(0);
             for (String address : new String[] {server.address(), http}) {
                 String connect = "--connect=" + address;
-                assertThat(tern.run("settings", "set", "log.retention-time", "7 days", connect, "--timeout=60"))
+                assertThat(tern.run("settings", "set", "log.retention-time", "7 days", connect, "--timeout=60s"))
                         .as(tern::err)
                         .isZero();
                 assertThat(tern.out()).isEqualToIgnoringNewLines("log.retention-time = 7d (live)");
@@ -27,10 +27,9 @@ class SettingCommandsTest {
                         .doesNotContain("broker.port");
 
                 assertThat(tern.run("settings", "set", "log.retention-time", "3600", connect))
-                        .isZero();
-                assertThat(tern.out()).isEqualToIgnoringNewLines("log.retention-time = 3600ms (live)");
-                assertThat(tern.err()).contains("Warning: log.retention-time: 3600 has no unit", "write 3600s");
-                assertThat(tern.run("settings", "set", "log.retention-time", "604800000", connect))
+                        .isNotZero();
+                assertThat(tern.err()).contains("log.retention-time: 3600 ", "write 3600s");
+                assertThat(tern.run("settings", "set", "log.retention-time", "7d", connect))
                         .isZero();
                 assertThat(tern.out()).isEqualToIgnoringNewLines("log.retention-time = 7d (live)");
                 assertThat(tern.err()).isEmpty();

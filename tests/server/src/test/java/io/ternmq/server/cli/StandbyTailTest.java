@@ -130,7 +130,7 @@ class StandbyTailTest {
                 setWritable(mq, false);
                 awaitBody(second.server(), "fired on the new site");
                 awaitCopy(old, second.server());
-                String append = "tail --append --timeout 30 --connect "
+                String append = "tail --append --timeout 30s --connect "
                         + second.server().address();
 
                 assertThat(old.run(append)).as(old.output()).isOne();
@@ -196,7 +196,7 @@ class StandbyTailTest {
             try (var returned = standby("b", "earlier")) {
                 awaitCopy(returned, next.server());
 
-                assertThat(returned.run("tail --append --timeout 30 --connect "
+                assertThat(returned.run("tail --append --timeout 30s --connect "
                                 + next.server().address()))
                         .as(returned.output())
                         .isZero();

@@ -83,7 +83,7 @@ class StandbyTest {
         DocumentedCluster.patiently()
                 .atMost(Duration.ofSeconds(30))
                 .until(() -> server.state().contains(SiteFence.KEY));
-        assertThat(tern.alone("pub", "orders", "--body", "rejected", "--timeout", "1", "--connect", server.address()))
+        assertThat(tern.alone("pub", "orders", "--body", "rejected", "--timeout", "1s", "--connect", server.address()))
                 .isOne();
         assertThat(tern.err()).contains("fenced");
         assertThat(server.server().isReady()).isFalse();
@@ -222,7 +222,7 @@ class StandbyTest {
             try (var old = standby("a");
                     TernMQ mq = TernMQ.open("tern://" + second.server().address())) {
                 awaitBody(old, second.server(), "newer");
-                String tail = "tail --timeout 30 --connect " + second.server().address();
+                String tail = "tail --timeout 30s --connect " + second.server().address();
                 assertThat(old.run(tail)).as(old.output()).isZero();
                 assertThat(old.output()).contains("only the old site has: 2");
                 assertThat(old.run(tail + " --append")).as(old.output()).isZero();
@@ -366,7 +366,7 @@ class StandbyTest {
                 grpc.shutdownNow();
             }
             var tern = new ServerCommands("");
-            assertThat(tern.alone("pub", "orders", "--body", "x", "--timeout", "1", "--connect", "127.0.0.1:" + port))
+            assertThat(tern.alone("pub", "orders", "--body", "x", "--timeout", "1s", "--connect", "127.0.0.1:" + port))
                     .isOne();
             assertThat(tern.err()).contains("is a standby");
             assertThatThrownBy(() -> ServerFixture.start(data)).hasMessageContaining("belongs to a standby");

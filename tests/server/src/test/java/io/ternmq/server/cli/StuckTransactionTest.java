@@ -68,7 +68,7 @@ class StuckTransactionTest {
                                     + producerId);
             tern.succeed("transaction list shop.orders");
             assertThat(tern.out()).contains(ID, producerId, "ongoing", "shop.orders-0, shop.orders-1");
-            var _ = tern.alone("doctor", "--timeout", "30", "--connect", server.address()); // also judges this machine
+            var _ = tern.alone("doctor", "--timeout", "30s", "--connect", server.address()); // also judges this machine
             assertThat(tern.out())
                     .contains(
                             "warn  transaction  " + ID + " of producer " + producerId,

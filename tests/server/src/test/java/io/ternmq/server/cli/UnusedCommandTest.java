@@ -98,7 +98,7 @@ class UnusedCommandTest {
     }
 
     private String run(ServerFixture server, String command) {
-        assertThat(tern.run((command + " --timeout=60 --connect=" + server.address()).split(" ")))
+        assertThat(tern.run((command + " --timeout=60s --connect=" + server.address()).split(" ")))
                 .as(tern::err)
                 .isZero();
         return tern.out();

@@ -118,7 +118,7 @@ class UserCommandsTest {
         assertThat(tern.err()).contains("the user 'shop' may not send to the topic 'payments'");
         tern.succeed("sub orders --group billing --from earliest --count 2 --json" + asShop);
         assertThat(tern.bodies()).containsExactlyInAnyOrder("before", "paid");
-        tern.fail("sub orders --group reports --count 1 --wait 1" + asShop);
+        tern.fail("sub orders --group reports --count 1 --wait 1s" + asShop);
         assertThat(tern.err()).contains("the user 'shop' may not consume as a member of the group 'reports'");
         tern.fail("user list" + asShop);
         tern.succeed("topic describe orders" + asShop);

@@ -150,7 +150,7 @@ class IncidentTest {
     private static String tern(String url, String input, String command) {
         List<String> words = new ArrayList<>();
         WORD.matcher(command).results().forEach(word -> words.add(word.group().replace("'", "")));
-        words.addAll(List.of("--timeout", "60", "--connect", url));
+        words.addAll(List.of("--timeout", "60s", "--connect", url));
         var run = new CommandRun();
         assertThat(run.runWithInput(input, words.toArray(String[]::new)))
                 .as(() -> command + ": " + run.err())

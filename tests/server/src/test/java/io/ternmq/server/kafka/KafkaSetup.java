@@ -100,7 +100,7 @@ final class KafkaSetup implements AutoCloseable {
 
     /** Runs a command, with the credentials once their file exists, and returns its output. */
     String tern(String commandLine, Path credentials) {
-        String all = commandLine + " --timeout 30 --connect 127.0.0.1:" + clientPorts.get(0)
+        String all = commandLine + " --timeout 30s --connect 127.0.0.1:" + clientPorts.get(0)
                 + (Files.exists(credentials) ? " --credentials " + credentials : "");
         var run = new CommandRun();
         assertThat(run.run(all.split(" ", -1))).as(run::err).isZero();

@@ -340,12 +340,12 @@ class MovedRecordsTest {
     }
 
     private String copy(String from, String to, String topic) {
-        run("copy", from, to, "--topic", topic, "--retry-for", "20");
+        run("copy", from, to, "--topic", topic, "--retry-for", "20s");
         return to;
     }
 
     private void run(String... arguments) {
-        String[] all = Stream.concat(Stream.of(arguments), Stream.of("--timeout", "30"))
+        String[] all = Stream.concat(Stream.of(arguments), Stream.of("--timeout", "30s"))
                 .toArray(String[]::new);
         assertThat(tern.run(all)).as(() -> tern.out() + tern.err()).isZero();
     }

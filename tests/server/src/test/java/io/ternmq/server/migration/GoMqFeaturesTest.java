@@ -40,7 +40,7 @@ class GoMqFeaturesTest {
     }
 
     private static String run(CommandRun tern, String options, String command) {
-        String words = options + " --connect " + server.address() + " " + command + " --timeout 60";
+        String words = options + " --connect " + server.address() + " " + command + " --timeout 60s";
         assertThat(tern.run(words.strip().split(" "))).as(tern::err).isZero();
         return tern.out();
     }
@@ -54,7 +54,7 @@ class GoMqFeaturesTest {
     void publishSubscribeAndListAtEveryQos(String options) {
         var subscriber = new CommandRun();
         var received = CompletableFuture.supplyAsync(
-                () -> run(subscriber, options, "sub --count 1 --wait 60"), work -> new Thread(work).start());
+                () -> run(subscriber, options, "sub --count 1 --wait 60s"), work -> new Thread(work).start());
         await().until(() -> received.isDone() || subscriber.err().matches("(?s).*(subscribed|following).*"));
 
         gomqctl(options, "pub hello wrold everyone");
@@ -66,7 +66,7 @@ class GoMqFeaturesTest {
     @Test
     void aRetainedMessageReachesALaterSubscriber() {
         gomqctl("--topic state --qos 1 --retain 1", "pub on");
-        assertThat(gomqctl("--topic state --qos 1 --retain 1", "sub --count 1 --wait 60"))
+        assertThat(gomqctl("--topic state --qos 1 --retain 1", "sub --count 1 --wait 60s"))
                 .isEqualTo("state  on\n");
     }
 
@@ -119,7 +119,7 @@ class GoMqFeaturesTest {
                                     "--cleanup",
                                     "compaction",
                                     "--timeout",
-                                    "60",
+                                    "60s",
                                     "--connect",
                                     small.address()))
                     .isZero();

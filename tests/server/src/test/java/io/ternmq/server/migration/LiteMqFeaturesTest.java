@@ -161,7 +161,7 @@ class LiteMqFeaturesTest {
                             server.address()))
                     .as(tern::err)
                     .isZero();
-            assertThat(tern.run("alert", "test", "ops", "--timeout", "60", "--connect", server.address()))
+            assertThat(tern.run("alert", "test", "ops", "--timeout", "60s", "--connect", server.address()))
                     .as(tern::err)
                     .isZero();
             assertThat(received.getNow("")).contains("broker-1");

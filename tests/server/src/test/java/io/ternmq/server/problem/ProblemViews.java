@@ -149,7 +149,7 @@ final class ProblemViews {
 
     int run(CommandRun tern, String commandLine, boolean overHttp) {
         List<String> words = new ArrayList<>(List.of(commandLine.split(" ", -1)));
-        words.addAll(List.of("--timeout", "30", "--connect", overHttp ? "http://127.0.0.1:" + http.port() : address));
+        words.addAll(List.of("--timeout", "30s", "--connect", overHttp ? "http://127.0.0.1:" + http.port() : address));
         if (overHttp && !http.token().isEmpty()) {
             words.addAll(List.of("--token", http.token()));
         } else if (!overHttp && credentials != null) {

@@ -298,7 +298,7 @@ class DecodingServerTest {
 
     private String tern(String address, String command) {
         String[] words = Stream.concat(
-                        Stream.of(command.split(" ")), Stream.of("--timeout", "30", "--connect", address))
+                        Stream.of(command.split(" ")), Stream.of("--timeout", "30s", "--connect", address))
                 .toArray(String[]::new);
         assertThat(tern.run(words)).as(tern::err).isZero();
         return tern.out();

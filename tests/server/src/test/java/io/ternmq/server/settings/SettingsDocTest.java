@@ -105,8 +105,8 @@ class SettingsDocTest {
         | size | `1048576`, `64MiB`, `64mb`, `64 M`, `20Gi` | B, KiB, MiB, GiB, TiB; each is 1,024 of the one before, also as KB, MB, GB, TB |
         | duration | `90s`, `3 days`, `1h30m`, `2w`, `6mo`, `1y`, `PT72H` | ms, s, m, h, d, w, mo (30 days), y (365 days) |
 
-        - Numbers are whole. A duration without a unit is in milliseconds, except in
-          [options of commands](command-line.md#values). Topic attributes need a unit.
+        - Numbers are whole. A duration other than 0 needs a unit. Only in the configuration of a server or a client may it
+          lack one, and is then in milliseconds.
         - A setting is always shown with its unit. If a number without one is implausibly small, such as a retention time of
           `3600`, then `tern settings`, `--check`, the console and the log warn of it. The value still applies, but such
           a retention time [deletes nothing for an hour](problems.md#setting-doubtful).

@@ -31,7 +31,7 @@ class BrowsingTest {
         }
 
         assertThat(tern("list", topic, "--key", "42")).contains("two books").doesNotContain("one book");
-        assertThat(tern("sub", topic, "--from", "earliest", "--count", "2", "--wait", "60"))
+        assertThat(tern("sub", topic, "--from", "earliest", "--count", "2", "--wait", "60s"))
                 .contains("one book", "two books");
     }
 
@@ -44,7 +44,7 @@ class BrowsingTest {
                 System.getProperty("java.class.path"),
                 Main.class.getName()));
         command.addAll(List.of(arguments));
-        command.addAll(List.of("--connect", SERVER.hostPort(), "--timeout", "60"));
+        command.addAll(List.of("--connect", SERVER.hostPort(), "--timeout", "60s"));
         Path output = directory.resolve("output");
         Process tern = new ProcessBuilder(command)
                 .redirectErrorStream(true)

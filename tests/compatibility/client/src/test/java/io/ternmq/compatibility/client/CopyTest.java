@@ -92,7 +92,7 @@ class CopyTest {
                         "--topic",
                         topic,
                         "--retry-for",
-                        "10")
+                        "10s")
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();

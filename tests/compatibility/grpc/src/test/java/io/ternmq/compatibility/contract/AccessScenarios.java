@@ -91,8 +91,8 @@ final class AccessScenarios {
                 "TERN_CONNECT", test.deployment.entry().remoting(),
                 "TERN_USER", manager.name(),
                 "TERN_SECRET", manager.secret());
-        test.deployment.servers().tern(environment, "topic", "create", topic, "--timeout", "30");
-        test.deployment.servers().tern(environment, "topic", "delete", topic, "--timeout", "30");
+        test.deployment.servers().tern(environment, "topic", "create", topic, "--timeout", "30s");
+        test.deployment.servers().tern(environment, "topic", "delete", topic, "--timeout", "30s");
         awaitAudit(test, manager, topic);
         return "audited with user and subject";
     }
