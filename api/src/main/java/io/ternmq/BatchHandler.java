@@ -2,7 +2,12 @@ package io.ternmq;
 
 import java.util.List;
 
-/** Handles messages in batches. Returning normally acknowledges the whole batch. */
+/**
+ * Handles messages in batches. Returning normally acknowledges the whole batch.
+ *
+ * <p>No message becomes a dead letter for an exception that it shares with others. The handler is first called once more
+ * with that message alone, as part of the same attempt, and that call decides.
+ */
 @FunctionalInterface
 public interface BatchHandler {
 

@@ -48,6 +48,19 @@ public interface ConsumerBuilder {
     ConsumerBuilder onBatch(String topic, Filter filter, int countMax, BatchHandler handler);
 
     /**
+     * Subscribes to a topic with a batch handler whose batches may wait until they are filled.
+     *
+     * @param topic the topic
+     * @param filter selects the messages
+     * @param size the size of the batches
+     * @param handler called for each batch
+     * @return this builder
+     */
+    default ConsumerBuilder onBatch(String topic, Filter filter, BatchSize size, BatchHandler handler) {
+        throw new UnsupportedException("onBatch with a BatchSize (expected: an engine of this version of TernMQ)");
+    }
+
+    /**
      * Responds to requests sent to a topic with {@link TernMQ#request}.
      *
      * @param topic the topic
@@ -69,12 +82,24 @@ public interface ConsumerBuilder {
     }
 
     /**
-     * Sets how many messages of each topic are handled concurrently.
+     * Sets how many calls of each topic's handler run at once. They run on virtual threads by default, so a handler
+     * that waits for I/O can have thousands.
      *
-     * @param count 1 to 1,024; 16 by default
+     * @param count 1 to 100,000; 16 by default
      * @return this builder
      */
     ConsumerBuilder concurrency(int count);
+
+    /**
+     * Runs handlers on platform threads, one for each concurrent call, instead of virtual threads. Use it for handlers
+     * that compute for long or block in native code, which would keep all other virtual threads of the JVM waiting. The
+     * last call of this method or {@link #executor} counts.
+     *
+     * @return this builder
+     */
+    default ConsumerBuilder platformThreads() {
+        throw new UnsupportedException("platformThreads (expected: an engine of this version of TernMQ)");
+    }
 
     /**
      * Runs handlers on the application's executor, which must not reject tasks or run them on the calling thread. Once
@@ -107,7 +132,8 @@ public interface ConsumerBuilder {
 
     /**
      * Delivers every message to every member. Offsets are stored in the file given to {@link #offsetsIn}. Without such
-     * a file, the consumer begins at {@link #startAt} each time it starts. Failed messages are logged and not retried.
+     * a file, the consumer begins at {@link #startAt} each time it starts. Failed messages are logged and not retried,
+     * except that those of a failed batch are tried alone.
      * Ordering groups keep their order.
      *
      * @return this builder
@@ -213,7 +239,7 @@ public interface ConsumerBuilder {
 
     /**
      * Joins the group and starts consuming. If no server is reachable, the consumer logs this once and joins as soon
-     * as a server becomes reachable.
+     * as a server becomes reachable. The consumer keeps the JVM alive until it is closed.
      *
      * @return the subscription; close it to stop consuming
      * @throws IllegalStateException if no topic was subscribed to, or settings conflict

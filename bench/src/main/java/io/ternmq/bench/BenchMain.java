@@ -21,6 +21,7 @@ import io.ternmq.bench.compare.RegressionBench;
 import io.ternmq.bench.compare.RestartBench;
 import io.ternmq.bench.compare.StandbyBench;
 import io.ternmq.bench.compare.TimersBench;
+import io.ternmq.bench.compare.WorkersBench;
 import io.ternmq.bench.engine.AppendBench;
 import io.ternmq.bench.engine.CostBench;
 import io.ternmq.bench.engine.EmbeddedBench;
@@ -39,6 +40,7 @@ import io.ternmq.bench.startup.TestServerBench;
 import io.ternmq.bench.throughput.EventsLoad;
 import io.ternmq.bench.throughput.GrowthLoad;
 import io.ternmq.bench.throughput.KeysLoad;
+import io.ternmq.bench.throughput.WorkersLoad;
 import java.util.Arrays;
 import java.util.List;
 import jdk.jfr.FlightRecorder;
@@ -46,7 +48,7 @@ import jdk.jfr.FlightRecorder;
 /** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.BenchMain load --threads 64}. */
 public final class BenchMain {
     private static final String TOOLS =
-            "performance, matrix, matrix-load, regression, cluster, growth, growth-load, node, access, events, events-load, compaction, ageing, keys, keys-load, mqtt, isolation, load, first-send, failover-load, append, embedded, shards, jdbc, jdbc-soak, outbox, outbox-backlog, cost, queues, command-line, long-polls, standby, restart, footprint, test-server, many-queues, timers, timer-load";
+            "performance, matrix, matrix-load, regression, cluster, growth, growth-load, node, access, events, events-load, compaction, ageing, keys, keys-load, workers, workers-load, mqtt, isolation, load, first-send, failover-load, append, embedded, shards, jdbc, jdbc-soak, outbox, outbox-backlog, cost, queues, command-line, long-polls, standby, restart, footprint, test-server, many-queues, timers, timer-load";
     private static final int FAILED = 4;
     private static final int USAGE = 2;
 
@@ -93,6 +95,8 @@ public final class BenchMain {
             case "ageing" -> new AgeingBench(options, System.out).run();
             case "keys" -> new KeysBench(options, System.out).run();
             case "keys-load" -> new KeysLoad(options, System.out).run();
+            case "workers" -> new WorkersBench(options, System.out).run();
+            case "workers-load" -> new WorkersLoad(options, System.out).run();
             case "mqtt" -> new MqttBench(options, System.out).run();
             case "isolation" -> new IsolationBench(options, System.out).run();
             case "load" -> new LoadCommand(options, System.out).run();

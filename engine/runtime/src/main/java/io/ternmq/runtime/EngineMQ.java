@@ -154,6 +154,15 @@ public final class EngineMQ implements TernMQ {
         unwrap(queue).closers.add(closer);
     }
 
+    /**
+     * Starts the batches of the instance's consumers that wait to be filled, for the end of a test.
+     *
+     * @return whether any of its consumers has an unfinished message
+     */
+    public static boolean flushConsumers(TernMQ queue) {
+        return unwrap(queue).consumers.flush();
+    }
+
     private static EngineMQ unwrap(TernMQ queue) {
         if (queue instanceof EngineMQ opened) {
             return opened;

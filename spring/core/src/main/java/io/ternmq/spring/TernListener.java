@@ -103,9 +103,24 @@ public @interface TernListener {
     String batch() default "";
 
     /**
+     * Makes a {@link #batch} wait until it has this many messages; see {@link io.ternmq.BatchSize#atLeast}. Requires
+     * {@link #batchWait}, and cannot be combined with {@link #ordered}.
+     *
+     * @return 1 to the batch size; by default the batch size if {@link #batchWait} is set, and otherwise 1
+     */
+    String batchMin() default "";
+
+    /**
+     * How long a received message waits for its batch to fill.
+     *
+     * @return a duration from 1 ms to 1 h, such as {@code 2s}; by default a batch does not wait
+     */
+    String batchWait() default "";
+
+    /**
      * The number of concurrent calls per topic.
      *
-     * @return 1 to 1,024; by default the property {@code ternmq.consumer.concurrency}
+     * @return 1 to 100,000; by default the property {@code ternmq.consumer.concurrency}
      */
     String concurrency() default "";
 
@@ -202,7 +217,7 @@ public @interface TernListener {
      * The executor that runs the method.
      *
      * @return the name of an {@link java.util.concurrent.Executor} bean; by default virtual threads if Spring Boot
-     *     enables them, otherwise TernMQ's handler threads
+     *     enables them, otherwise platform threads
      */
     String executor() default "";
 

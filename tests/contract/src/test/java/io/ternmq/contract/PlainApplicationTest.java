@@ -95,6 +95,37 @@ class PlainApplicationTest {
     }
 
     @Test
+    void aConsumerKeepsItAliveUntilTheQueueIsClosed() throws IOException, InterruptedException {
+        String libraries = System.getProperty("java.class.path");
+        compile(List.of("--class-path", libraries), List.of(source("Main.java", """
+            package shop;
+
+            import io.ternmq.Message;
+            import io.ternmq.TernMQ;
+            import java.time.Duration;
+
+            final class Main {
+                public static void main(String[] address) {
+                    Thread main = Thread.currentThread();
+                    TernMQ mq = TernMQ.at(address[0]).set("request.timeout", "30s").open();
+                    mq.producer().timeout(Duration.ofSeconds(30)).open().send(Message.to("jobs").body("x"));
+                    mq.consumer("lasting").on("jobs", job -> {
+                        main.join();
+                        if (Thread.getAllStackTraces().keySet().stream()
+                                .anyMatch(thread -> !thread.isDaemon() && thread.getName().startsWith("tern"))) {
+                            System.out.println("handled after main");
+                        }
+                        Thread.ofPlatform().daemon(false).start(mq::close);
+                    }).start();
+                }
+            }
+            """)));
+
+        assertThat(run(List.of("-cp", libraries + File.pathSeparator + classes, "shop.Main", SERVER.address())))
+                .contains("handled after main");
+    }
+
+    @Test
     void asAModuleItOpensAQueue() throws IOException, InterruptedException {
         Path jars = Files.createDirectory(folder.resolve("jars"));
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {

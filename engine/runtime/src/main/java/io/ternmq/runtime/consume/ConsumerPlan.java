@@ -47,13 +47,15 @@ record ConsumerPlan(
     /**
      * The optional settings.
      *
-     * @param executor runs the handlers
+     * @param executor the application's, which runs the handlers
+     * @param usesPlatformThreads applies without an executor
      * @param start the start position of a new group
      * @param offsets the offset file of a broadcast consumer
      * @param closeTimeout how long close waits for handlers
      */
     record Options(
             Optional<Executor> executor,
+            boolean usesPlatformThreads,
             Optional<String> lane,
             Optional<StartAt> start,
             Optional<Path> offsets,

@@ -10,6 +10,7 @@ import io.ternmq.engine.Engine;
 import io.ternmq.engine.Futures;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.MemberOptions;
+import io.ternmq.engine.VirtualThreads;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.ContextPropagation;
 import io.ternmq.runtime.message.Converters;
@@ -24,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +35,9 @@ public final class ConsumerRegistry {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConsumerRegistry.class);
 
+    /** More platform threads than this are worth a warning. */
+    private static final int MANY_THREADS = 1_024;
+
     private final Engine engine;
     private final ContextPropagation contextPropagation;
     private final Converters converters;
@@ -42,6 +45,7 @@ public final class ConsumerRegistry {
     private final Set<ConnectingSubscription> connecting = ConcurrentHashMap.newKeySet();
 
     private @Nullable Isolation isolation;
+    private @Nullable KeepAlive keepAlive;
 
     public ConsumerRegistry(Engine engine, ContextPropagation contextPropagation, Converters converters) {
         this.engine = engine;
@@ -60,6 +64,11 @@ public final class ConsumerRegistry {
         ending.forEach(EngineSubscription::leave);
     }
 
+    /** Starts the batches that wait to be filled. Returns whether any consumer has an unfinished message. */
+    public boolean flush() {
+        return running.stream().map(EngineSubscription::flush).reduce(false, Boolean::logicalOr);
+    }
+
     Responder responder(String group, RequestHandler handler) {
         return new Responder(engine, converters, group, handler);
     }
@@ -70,12 +79,12 @@ public final class ConsumerRegistry {
             return join(plan);
         } catch (UnavailableException unavailable) {
             ConnectingSubscription later = new ConnectingSubscription(
-                    plan,
-                    unavailable,
-                    () -> join(plan),
-                    () -> EngineSubscription.lag(engine, plan),
-                    connecting::remove);
+                    plan, unavailable, () -> join(plan), () -> EngineSubscription.lag(engine, plan), closed -> {
+                        connecting.remove(closed);
+                        updateKeepAlive();
+                    });
             connecting.add(later);
+            updateKeepAlive();
             return later;
         }
     }
@@ -85,12 +94,7 @@ public final class ConsumerRegistry {
         GroupMember member = Awaiting.get(engine.join(
                 plan.memberOptions(),
                 () -> Objects.requireNonNull(membershipCallback.get()).run()));
-        ThreadPoolExecutor ownedPool = plan.options().executor().isPresent()
-                ? null
-                : HandlerThreads.of(
-                        plan.group(), plan.concurrency() * plan.topics().size());
-        Executor executor =
-                ownedPool != null ? ownedPool : plan.options().executor().orElseThrow();
+        Executor executor = plan.options().executor().orElseGet(() -> threads(plan));
         HandlerInvoker invoker = new HandlerInvoker(
                 plan.group(),
                 plan.interceptors(),
@@ -99,16 +103,18 @@ public final class ConsumerRegistry {
                 plan.options()
                         .handlerTimeout()
                         .map(timeout -> new HandlerTimeout(engine::schedule, timeout))
-                        .orElse(null));
+                        .orElse(null),
+                new FailureLog(engine::schedule));
         List<TopicConsumption> topics = new ArrayList<>();
         EngineSubscription subscription = new EngineSubscription(engine, plan, member, invoker, topics, ended -> {
             running.remove(ended);
-            if (ownedPool != null) {
-                ownedPool.shutdown();
+            updateKeepAlive();
+            if (executor instanceof HandlerThreads ownPool) {
+                ownPool.shutdown();
             }
         });
-
         running.add(subscription);
+        updateKeepAlive();
         try {
             begin(plan, member, invoker, executor, topics);
         } catch (RuntimeException e) {
@@ -119,6 +125,28 @@ public final class ConsumerRegistry {
         membershipCallback.set(() -> onMembershipChanged(plan, member, topics));
         onMembershipChanged(plan, member, topics);
         return subscription;
+    }
+
+    private static Executor threads(ConsumerPlan plan) {
+        if (!plan.options().usesPlatformThreads()) {
+            return new VirtualThreads("ternmq-" + plan.group() + '-');
+        }
+        int count = plan.concurrency() * plan.topics().size();
+        if (plan.concurrency() > MANY_THREADS) {
+            LOG.warn(
+                    "Group '{}' will start up to {} platform threads. Virtual threads need far less memory; Spring Boot"
+                            + " uses them with spring.threads.virtual.enabled=true",
+                    plan.group(),
+                    count);
+        }
+        return HandlerThreads.of(plan.group(), count);
+    }
+
+    private synchronized void updateKeepAlive() {
+        if (keepAlive == null) {
+            keepAlive = new KeepAlive();
+        }
+        keepAlive.set(!running.isEmpty() || !connecting.isEmpty());
     }
 
     private void begin(
@@ -139,13 +167,23 @@ public final class ConsumerRegistry {
         var check = new MemberCheck(engine, member);
         for (TopicPlan topic : plan.topics()) {
             readings.add(new TopicReading(
-                    engine, plan, topic, invoker, executor, readingOptions(plan, topic, member, check, positions)));
+                    engine,
+                    plan,
+                    topic,
+                    invoker,
+                    executor,
+                    readingOptions(plan, topic, member, check, positions, invoker.failureLog())));
         }
         if (plan.mode() == MemberOptions.Mode.PARTITIONED) {
             Positions all = Positions.ofMember(engine, plan.group(), Start.at(StartAt.EARLIEST));
             TopicPlan retries = RetryTopic.of(plan);
             readings.add(new TopicReading(
-                    engine, plan, retries, invoker, executor, readingOptions(plan, retries, member, check, all)));
+                    engine,
+                    plan,
+                    retries,
+                    invoker,
+                    executor,
+                    readingOptions(plan, retries, member, check, all, invoker.failureLog())));
         }
         topics.addAll(readings);
         Awaiting.get(Futures.all(readings.stream().map(TopicReading::begin)));
@@ -171,19 +209,19 @@ public final class ConsumerRegistry {
     }
 
     private TopicReading.Options readingOptions(
-            ConsumerPlan plan, TopicPlan topic, GroupMember member, MemberCheck check, Positions positions) {
+            ConsumerPlan plan,
+            TopicPlan topic,
+            GroupMember member,
+            MemberCheck check,
+            Positions positions,
+            FailureLog log) {
         if (plan.mode() == MemberOptions.Mode.BROADCAST) {
             return new TopicReading.Options(
-                    positions, TopicShare::whole, (members, partitions) -> partitions, null, (message, failure, _) -> {
-                        if (!(failure instanceof MessageExpiredException)) {
-                            LOG.warn(
-                                    "Handler of group '{}' failed for message {}; broadcast messages are not retried",
-                                    plan.group(),
-                                    message,
-                                    failure);
-                        }
-                        return new ReadFailurePolicy.SendBack(CompletableFuture::allOf);
-                    });
+                    positions,
+                    TopicShare::whole,
+                    (members, partitions) -> partitions,
+                    null,
+                    new BroadcastFailures(plan.group(), log));
         }
         AllocationStrategy strategy = plan.options().allocation().orElseThrow();
         return new TopicReading.Options(
@@ -192,7 +230,7 @@ public final class ConsumerRegistry {
                 (members, partitions) ->
                         members.isEmpty() ? List.of() : strategy.allocate(member.name(), members, partitions),
                 check,
-                new PartitionedFailures(engine, plan, member));
+                new PartitionedFailures(engine, plan, member, log));
     }
 
     private static void onMembershipChanged(ConsumerPlan plan, GroupMember member, List<TopicConsumption> topics) {

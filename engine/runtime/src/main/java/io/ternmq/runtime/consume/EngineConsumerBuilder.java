@@ -2,6 +2,7 @@ package io.ternmq.runtime.consume;
 
 import io.ternmq.AllocationStrategy;
 import io.ternmq.BatchHandler;
+import io.ternmq.BatchSize;
 import io.ternmq.ConsumeInterceptor;
 import io.ternmq.ConsumerBuilder;
 import io.ternmq.Filter;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class EngineConsumerBuilder implements ConsumerBuilder {
 
     private static final int CONCURRENCY = 16;
-    private static final int COUNT_MAX = 1_024;
+    private static final int CONCURRENCY_MAX = 100_000;
     private static final Duration INVISIBLE = Duration.ofSeconds(60);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration HANDLER_TIMEOUT_MAX = Duration.ofDays(365);
@@ -38,6 +39,7 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
     private int concurrency = CONCURRENCY;
     private Ordering ordering = Ordering.KEYS;
     private boolean broadcast;
+    private boolean usesPlatformThreads;
     private Retry retry = Retry.classic();
     private Duration invisible = INVISIBLE;
     private Duration closeTimeout = CLOSE_TIMEOUT;
@@ -68,11 +70,13 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
 
     @Override
     public ConsumerBuilder onBatch(String topic, Filter filter, int countMax, BatchHandler handler) {
+        return onBatch(topic, filter, BatchSize.upTo(countMax), handler);
+    }
+
+    @Override
+    public ConsumerBuilder onBatch(String topic, Filter filter, BatchSize size, BatchHandler handler) {
         return add(new TopicPlan(
-                topic,
-                filter,
-                within("countMax", countMax, TopicPlan.COUNT_MAX),
-                Objects.requireNonNull(handler, "handler")));
+                topic, filter, Objects.requireNonNull(size, "size"), Objects.requireNonNull(handler, "handler")));
     }
 
     @Override
@@ -88,7 +92,17 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
 
     @Override
     public ConsumerBuilder concurrency(int count) {
-        concurrency = within("concurrency", count, COUNT_MAX);
+        if (count < 1 || count > CONCURRENCY_MAX) {
+            throw new IllegalArgumentException("concurrency: " + count + " (expected: 1 to " + CONCURRENCY_MAX + ")");
+        }
+        concurrency = count;
+        return this;
+    }
+
+    @Override
+    public ConsumerBuilder platformThreads() {
+        usesPlatformThreads = true;
+        executor = null;
         return this;
     }
 
@@ -200,6 +214,10 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
             throw new IllegalStateException(
                     "lane() cannot be combined with allocate(), because lanes apply only to leased messages");
         }
+        if (ordering == Ordering.ALL && topics.stream().anyMatch(TopicPlan::fillsBatches)) {
+            throw new IllegalStateException("ordered() cannot be combined with a least batch size, because each of its"
+                    + " calls gets one key, whose next messages arrive only after that call");
+        }
         return consumers.start(plan());
     }
 
@@ -214,6 +232,7 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
                 invisible,
                 new ConsumerPlan.Options(
                         Optional.ofNullable(executor),
+                        usesPlatformThreads,
                         Optional.ofNullable(broadcast ? null : lane),
                         Optional.ofNullable(start),
                         Optional.ofNullable(offsets),
@@ -237,12 +256,5 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
         }
         topics.add(topic);
         return this;
-    }
-
-    private static int within(String what, int value, int max) {
-        if (value < 1 || value > max) {
-            throw new IllegalArgumentException(what + ": " + value + " (expected: 1 to " + max + ")");
-        }
-        return value;
     }
 }

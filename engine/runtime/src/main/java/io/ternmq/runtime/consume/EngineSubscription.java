@@ -79,6 +79,11 @@ final class EngineSubscription implements Subscription {
         return paused;
     }
 
+    /** See {@link TopicConsumption#flush}. */
+    boolean flush() {
+        return topics.stream().map(TopicConsumption::flush).reduce(false, Boolean::logicalOr);
+    }
+
     @Override
     public Lag lag() {
         return plan.mode() == MemberOptions.Mode.BROADCAST ? localLag() : lag(engine, plan);
@@ -146,6 +151,7 @@ final class EngineSubscription implements Subscription {
         }
         if (!hasLeft.getAndSet(true)) {
             member.close();
+            invoker.failureLog().close();
             whenClosed.accept(this);
         }
         return ended;

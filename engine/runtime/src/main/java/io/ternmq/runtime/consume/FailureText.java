@@ -14,7 +14,14 @@ final class FailureText {
     private FailureText() {}
 
     static String of(String member, Throwable failure) {
-        String text = member + ": " + failure + cause(failure);
+        return oneLine(member + ": " + failure + cause(failure));
+    }
+
+    static String of(Throwable failure) {
+        return oneLine(failure + cause(failure));
+    }
+
+    private static String oneLine(String text) {
         StringBuilder line = new StringBuilder(Math.min(text.length(), CHARS_MAX));
         for (int i = 0; i < text.length() && line.length() < CHARS_MAX; i++) {
             char c = text.charAt(i);

@@ -7,12 +7,11 @@ import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.receive.Ordering;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.Function;
 
 /** Maps a handler's exception to a retry delay or to dead-lettering. */
 final class Failures {
@@ -22,32 +21,51 @@ final class Failures {
 
     private Failures() {}
 
+    /** What a consumer does with the messages of a call that has thrown. */
+    interface Outcomes<T> {
+        StoredMessage stored(T message);
+
+        void handled(T message);
+
+        /** The message counts as not handled, and loses no attempt. */
+        void skipped(T message);
+
+        void failed(T message, Throwable failure);
+
+        /** Returns whether {@link #failed} may end the message's attempts. */
+        boolean mayGiveUp(T message, Throwable failure);
+
+        /** Calls the handler with this message alone, and settles it. Returns whether its key's next one may follow. */
+        boolean tryAlone(T message);
+    }
+
     /**
-     * Passes each message of a call that has thrown to one of the actions.
-     *
-     * @param skipped gets those that wait for a failed one, and so count as not handled
+     * Passes each message of a call that has thrown to one of the outcomes. A message is never given up for a failure
+     * that it shares with others, but tried alone. That costs one more call in its whole life, even in an outage.
      */
-    static <T> void settle(
-            List<T> messages,
-            Function<T, StoredMessage> stored,
-            Ordering ordering,
-            Throwable failure,
-            BiConsumer<T, Throwable> failed,
-            Consumer<T> skipped,
-            Consumer<T> handled) {
-        Set<String> stoppedKeys = new HashSet<>();
+    static <T> void settle(List<T> messages, Ordering ordering, Throwable failure, Outcomes<T> outcomes) {
+        Map<Throwable, Integer> shares = new IdentityHashMap<>();
+        messages.forEach(each -> of(outcomes.stored(each), failure).ifPresent(it -> shares.merge(it, 1, Integer::sum)));
+        Set<String> failedKeys = new HashSet<>(); // the handler has skipped their later messages
+        Set<String> stoppedKeys = new HashSet<>(); // they have a message that will come again
         for (T each : messages) {
-            StoredMessage message = stored.apply(each);
+            StoredMessage message = outcomes.stored(each);
             String key = ordering == Ordering.KEYS ? message.orderingKey() : "";
-            Optional<Throwable> cause = of(message, failure);
-            if (cause.isPresent()) {
-                failed.accept(each, cause.get());
-                stoppedKeys.add(key);
-            } else if (ordering.covers(key) && stoppedKeys.contains(key)) {
-                skipped.accept(each);
-            } else {
-                handled.accept(each);
+            boolean isOrdered = ordering.covers(key);
+            Throwable cause = of(message, failure).orElse(null);
+            if (cause == null && !(isOrdered && failedKeys.contains(key))) {
+                outcomes.handled(each);
+                continue;
             }
+            failedKeys.add(key);
+            if (cause != null && (shares.getOrDefault(cause, 1) == 1 || !outcomes.mayGiveUp(each, cause))) {
+                outcomes.failed(each, cause);
+            } else if (cause == null || (isOrdered && stoppedKeys.contains(key))) {
+                outcomes.skipped(each);
+            } else if (outcomes.tryAlone(each)) {
+                continue;
+            }
+            stoppedKeys.add(key);
         }
     }
 

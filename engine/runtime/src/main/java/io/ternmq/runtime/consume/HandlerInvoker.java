@@ -23,6 +23,7 @@ final class HandlerInvoker {
     private final ContextPropagation contextPropagation;
     private final Converters converters;
     private final @Nullable HandlerTimeout timeout;
+    private final FailureLog failureLog;
     private final FailureMdc failureMdc = new FailureMdc();
 
     @SuppressWarnings("ThreadLocalUsage") // per subscription, so that each detects only its own handlers
@@ -33,7 +34,9 @@ final class HandlerInvoker {
             List<ConsumeInterceptor> interceptors,
             ContextPropagation contextPropagation,
             Converters converters,
-            @Nullable HandlerTimeout timeout) {
+            @Nullable HandlerTimeout timeout,
+            FailureLog failureLog) {
+        this.failureLog = failureLog;
         this.timeout = timeout;
         this.group = group;
         this.interceptors = interceptors;
@@ -64,7 +67,7 @@ final class HandlerInvoker {
         isRunning[0] = true;
         try {
             if (handler instanceof Responder responder) {
-                responder.around(stored.get(0), failureMdc, () -> proceed(0, handler, messages));
+                responder.around(stored.get(0), failureMdc, failureLog, () -> proceed(0, handler, messages));
             } else {
                 proceed(0, handler, messages);
             }
@@ -77,6 +80,10 @@ final class HandlerInvoker {
             isRunning[0] = false;
             handling.end();
         }
+    }
+
+    FailureLog failureLog() {
+        return failureLog;
     }
 
     /** Runs an action with the MDC in which this thread's last call of {@link #handle} failed. */

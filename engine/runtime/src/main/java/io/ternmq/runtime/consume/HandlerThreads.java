@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The default handler thread pool. Its queue is bounded by the number of messages received. If no more threads can be
+ * The pool of a consumer with platform threads. Its queue is bounded by the number of messages received. If no more threads can be
  * created, for example because of a container limit, the existing threads serve all topics.
  */
 final class HandlerThreads extends ThreadPoolExecutor {

@@ -20,39 +20,54 @@ final class HeldBatch {
 
     private static final int SAMPLED_MAX = 32;
 
+    /** A larger batch drops its finished messages, so that one slow handler does not keep them all in memory. */
+    private static final long KEPT_BYTES_MAX = 16 << 10;
+
     private final Engine engine;
     private final GroupMember member;
-    private final List<HeldMessage> messages;
+    private final FailureLog log;
     private final CallsInFlight settlements;
     private final DeliveryMode mode;
     private final long receivedNs;
-    private final long contentBytes;
     private final boolean mayExpire;
     private final boolean followsExpiredLease;
     private final AtomicInteger openCount;
+
+    /** Includes all unfinished messages. */
+    private volatile List<HeldMessage> messages;
+
+    /** The size of {@link #messages}; guarded by this. */
+    private long contentBytes;
+
+    /** The finished messages are dropped when no more than this many are open. */
+    private volatile int shrinkAtCount;
 
     HeldBatch(
             Engine engine,
             GroupMember member,
             List<LeasedMessage> leases,
             DeliveryMode mode,
-            CallsInFlight settlements) {
+            CallsInFlight settlements,
+            FailureLog log) {
+        this.log = log;
         this.settlements = settlements;
         this.engine = engine;
         this.member = member;
         this.mode = mode;
         this.receivedNs = engine.nanoTime();
-        messages = new ArrayList<>(leases.size());
+        List<HeldMessage> held = new ArrayList<>(leases.size());
         long bytes = 0;
         boolean hasExpiry = false;
         boolean hasExpiredLease = false;
         for (LeasedMessage lease : leases) {
-            messages.add(new HeldMessage(lease, this));
+            held.add(new HeldMessage(lease, this));
             bytes += lease.message().contentBytes();
             hasExpiry |= lease.message().expiresAtMs() != MessageExpiry.NEVER;
             hasExpiredLease |= lease.expiry() != LeaseExpiry.NONE;
         }
+        messages = held;
         contentBytes = bytes;
+        shrinkAtCount = bytes > KEPT_BYTES_MAX ? held.size() / 2 : 0;
         mayExpire = hasExpiry;
         followsExpiredLease = hasExpiredLease;
         openCount = new AtomicInteger(messages.size());
@@ -66,6 +81,11 @@ final class HeldBatch {
         return member;
     }
 
+    FailureLog log() {
+        return log;
+    }
+
+    /** Returns the unfinished messages, and perhaps some others. */
     List<HeldMessage> messages() {
         return messages;
     }
@@ -113,12 +133,38 @@ final class HeldBatch {
         return sample.size() / Collections.max(counts.values());
     }
 
-    long contentBytes() {
+    synchronized long contentBytes() {
         return contentBytes;
     }
 
-    /** Marks one message as finished and returns whether it was the last. */
-    boolean release() {
-        return openCount.decrementAndGet() == 0;
+    /** Marks one message as finished. Returns whether to call {@link #dropFinished} now. */
+    boolean finish(HeldMessage message) {
+        message.setFinished();
+        return openCount.decrementAndGet() <= shrinkAtCount;
+    }
+
+    boolean isFinished() {
+        return openCount.get() == 0;
+    }
+
+    /** Returns the bytes that this has freed. */
+    synchronized long dropFinished() {
+        int open = openCount.get();
+        if (open > shrinkAtCount) {
+            return 0;
+        }
+        List<HeldMessage> left = new ArrayList<>(open);
+        long bytes = 0;
+        for (HeldMessage each : open == 0 ? List.<HeldMessage>of() : messages) {
+            if (!each.isFinished()) {
+                left.add(each);
+                bytes += each.message().contentBytes();
+            }
+        }
+        long freedBytes = contentBytes - bytes;
+        messages = left;
+        contentBytes = bytes;
+        shrinkAtCount = bytes > KEPT_BYTES_MAX ? left.size() / 2 : 0;
+        return freedBytes;
     }
 }

@@ -7,10 +7,13 @@ import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.receive.LeaseExpiry;
+import io.ternmq.protocol.receive.Ordering;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +43,12 @@ final class HeldMessage implements GroupMember.AckListener {
     private boolean isOverdue;
     private boolean keepsOverdueLease;
 
+    /** Written by the thread that has the message. {@link HeldBatch#finish} publishes it. */
+    private boolean isFinished;
+
+    /** Only for the thread that has the message. */
+    private @Nullable CompletableFuture<Void> deadLettering;
+
     HeldMessage(LeasedMessage lease, HeldBatch batch) {
         this.batch = batch;
         this.first = lease;
@@ -57,6 +66,23 @@ final class HeldMessage implements GroupMember.AckListener {
     /** Returns whether later messages may be waiting for this one. */
     boolean isOrdered() {
         return batch.isOrdered() && batch.mode().ordering().covers(message().orderingKey());
+    }
+
+    /** Returns the ordering of a handler's messages, which may come from several receives. */
+    static Ordering orderingOf(List<HeldMessage> messages) {
+        Ordering ordering = Ordering.NONE;
+        for (HeldMessage each : messages) {
+            ordering = Ordering.stronger(ordering, each.batch.mode().ordering());
+        }
+        return ordering;
+    }
+
+    void setFinished() {
+        isFinished = true;
+    }
+
+    boolean isFinished() {
+        return isFinished;
     }
 
     HeldBatch batch() {
@@ -95,11 +121,9 @@ final class HeldMessage implements GroupMember.AckListener {
                 && nowMs > currentLease().deadline().toEpochMilli();
     }
 
-    /** Renews the lease if it was acquired or last renewed more than {@code after} ago. */
-    synchronized void renew(Duration invisible, Duration after, Instant now) {
-        if (now.plus(invisible).minus(after).isAfter(lease.deadline())) {
-            renew(invisible);
-        }
+    /** Returns whether the lease is still needed, and ends before the given time. */
+    synchronized boolean endsBefore(Instant time) {
+        return !settled && lease.deadline().isBefore(time);
     }
 
     /**
@@ -108,32 +132,36 @@ final class HeldMessage implements GroupMember.AckListener {
      */
     synchronized void abandon(Duration invisible, Instant now) {
         if (lease.deadline().isAfter(now.plus(invisible))) {
-            renew(invisible);
+            var _ = renew(invisible);
         }
     }
 
-    private void renew(Duration invisible) {
+    /** Renews the lease, unless that is needless or in flight. The future never fails. */
+    synchronized CompletableFuture<?> renew(Duration invisible) {
         if (settled || (isOverdue && !keepsOverdueLease) || renewing != null) {
-            return;
+            return CompletableFuture.allOf();
         }
         LeasedMessage old = lease;
-        CompletableFuture<LeasedMessage> renewal = batch.member()
-                .extend(old, invisible)
+        CompletableFuture<LeasedMessage> renewal = Futures.of(
+                        () -> batch.member().extend(old, invisible))
                 .exceptionally(failure -> {
-                    LOG.warn(
-                            "Failed to renew the lease of message {}: {}",
-                            message(),
-                            Awaiting.cause(failure).toString());
+                    batch.log()
+                            .warnBriefly(Awaiting.cause(failure), "Failed to renew the lease of message {}", message());
                     return old;
                 });
         renewing = renewal;
-        CompletableFuture<Void> _ = renewal.thenAccept(this::renewed);
+        return renewal.thenAccept(this::renewed);
     }
 
     /** Notes that the handler has timed out. That ends the renewals, unless the lease is to be kept. */
     synchronized void setOverdue(boolean keepsLease) {
         keepsOverdueLease = keepsLease;
         isOverdue = true;
+    }
+
+    /** Called when the handler has returned after all. */
+    synchronized void clearOverdue() {
+        isOverdue = false;
     }
 
     synchronized boolean isOverdue() {
@@ -152,7 +180,7 @@ final class HeldMessage implements GroupMember.AckListener {
             last = renewing == null ? lease : null;
         }
         if (last == null) {
-            settle(ACKNOWLEDGED, batch.member()::ack);
+            var _ = settle(ACKNOWLEDGED, batch.member()::ack);
             return;
         }
         try {
@@ -173,17 +201,17 @@ final class HeldMessage implements GroupMember.AckListener {
 
     /** @param attemptsMax the total number of attempts; 0 for the group's limit */
     void retry(Duration delay, int attemptsMax, String reason) {
-        settle("nacked", lease -> batch.member().retry(lease, delay, attemptsMax, reason));
+        var _ = settle("nacked", lease -> batch.member().retry(lease, delay, attemptsMax, reason));
     }
 
     void release() {
-        settle("released", batch.member()::release);
+        var _ = settle("released", batch.member()::release);
     }
 
     /** Like {@link #release}; completes when the first request has ended, in any way. */
     CompletableFuture<Boolean> releaseAndReport() {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        settle(
+        var _ = settle(
                 "released",
                 last -> Futures.of(() -> batch.member().release(last))
                         .whenComplete((nothing, failure) -> ended.complete(failure == null)));
@@ -191,11 +219,20 @@ final class HeldMessage implements GroupMember.AckListener {
     }
 
     void deadLetter(String reason) {
-        settle(
+        deadLettering = settle(
                 "dead-lettered",
                 last -> batch.member()
                         .extend(last, InvisibleTime.DEAD_LETTERING)
                         .thenCompose(extended -> batch.member().deadLetter(updateLease(extended), reason)));
+    }
+
+    /** Blocks until the dead letter is stored. Returns false if there is none, or storing it fails or takes too long. */
+    boolean awaitDeadLetter(long timeoutMs) {
+        return deadLettering != null
+                && deadLettering
+                        .handle((_, failure) -> failure == null)
+                        .completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS)
+                        .join();
     }
 
     private synchronized LeasedMessage updateLease(LeasedMessage newLease) {
@@ -207,7 +244,8 @@ final class HeldMessage implements GroupMember.AckListener {
         return lease;
     }
 
-    private void settle(String outcome, Function<LeasedMessage, CompletableFuture<Void>> action) {
+    /** Returns the first request. One that fails is repeated. */
+    private CompletableFuture<Void> settle(String outcome, Function<LeasedMessage, CompletableFuture<Void>> action) {
         LeasedMessage last;
         CompletableFuture<LeasedMessage> open;
         synchronized (this) {
@@ -215,11 +253,11 @@ final class HeldMessage implements GroupMember.AckListener {
             last = lease;
             open = renewing;
         }
-        batch.settlements()
-                .add(
-                        open == null
-                                ? settle(last, outcome, action)
-                                : open.thenCompose(renewed -> settle(renewed, outcome, action)));
+        CompletableFuture<Void> settling = open == null
+                ? settle(last, outcome, action)
+                : open.thenCompose(renewed -> settle(renewed, outcome, action));
+        batch.settlements().add(settling);
+        return settling;
     }
 
     private CompletableFuture<Void> settle(
@@ -239,13 +277,16 @@ final class HeldMessage implements GroupMember.AckListener {
                         .plus(RETRY_DELAY)
                         .isAfter(currentLease().deadline());
         if (isLost) {
-            LOG.warn(
-                    "Message {} was not {} before its lease expired and may be redelivered: {}",
-                    message(),
-                    outcome,
-                    cause.toString());
+            batch.log()
+                    .warnBriefly(
+                            cause,
+                            "Message {} was not {} before its lease expired and may be redelivered",
+                            message(),
+                            outcome);
         } else {
-            batch.engine().schedule(RETRY_DELAY, () -> settle(outcome, action));
+            batch.engine().schedule(RETRY_DELAY, () -> {
+                var _ = settle(outcome, action);
+            });
         }
     }
 }

@@ -4,7 +4,6 @@ import io.ternmq.RetryLaterException;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.MessageExpiry;
 import io.ternmq.protocol.receive.LeaseExpiry;
-import io.ternmq.protocol.receive.Ordering;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,14 +19,24 @@ final class LeaseProcessor {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaseProcessor.class);
 
+    /** How long the next message of a key waits until a dead letter is stored. It is then released instead. */
+    private static final long DEAD_LETTER_WAIT_MS = 10_000;
+
     private final ConsumerPlan plan;
     private final TopicPlan topic;
     private final HandlerInvoker handlerInvoker;
+    private final FailureRules rules;
     private final BooleanSupplier stopping;
     private final AtomicInteger overdueCount = new AtomicInteger();
 
     /** @param stopping returns true once no new handler call may start */
-    LeaseProcessor(ConsumerPlan plan, TopicPlan topic, HandlerInvoker handlerInvoker, BooleanSupplier stopping) {
+    LeaseProcessor(
+            ConsumerPlan plan,
+            TopicPlan topic,
+            HandlerInvoker handlerInvoker,
+            FailureRules rules,
+            BooleanSupplier stopping) {
+        this.rules = rules;
         this.plan = plan;
         this.topic = topic;
         this.handlerInvoker = handlerInvoker;
@@ -42,7 +51,6 @@ final class LeaseProcessor {
      */
     int handle(List<HeldMessage> messages) {
         int next = 0;
-        Runnable onTimeout = plan.options().handlerTimeout().isEmpty() ? () -> {} : () -> onTimeout(messages);
         try {
             boolean proceed = true;
             while (next < messages.size()
@@ -51,7 +59,7 @@ final class LeaseProcessor {
                     && !messages.get(next).isExpired()) {
                 int end = Math.min(messages.size(), next + topic.countMax());
                 // Stop after an interrupt, so that the interrupt does not affect the next message.
-                proceed = handleNow(end - next == messages.size() ? messages : messages.subList(next, end), onTimeout)
+                proceed = handleNow(end - next == messages.size() ? messages : messages.subList(next, end), messages)
                         && !Thread.currentThread().isInterrupted();
                 next = end;
             }
@@ -92,9 +100,13 @@ final class LeaseProcessor {
         return live;
     }
 
-    /** Makes one call of the handler, and returns whether the following messages may be handled. */
-    private boolean handleNow(List<HeldMessage> leased, Runnable onTimeout) {
-        List<HeldMessage> messages = leased.get(0).batch().mayExpire() ? withoutExpired(leased) : leased;
+    /**
+     * Makes one call of the handler, and returns whether the following messages may be handled.
+     *
+     * @param piece all messages of this worker
+     */
+    private boolean handleNow(List<HeldMessage> leased, List<HeldMessage> piece) {
+        List<HeldMessage> messages = mayExpire(leased) ? withoutExpired(leased) : leased;
         if (messages.isEmpty()) {
             return true;
         }
@@ -108,12 +120,18 @@ final class LeaseProcessor {
                 ? List.of(messages.get(0).message())
                 : messages.stream().map(HeldMessage::message).toList();
         try {
-            handlerInvoker.handle(topic.handler(), stored, onTimeout);
+            handlerInvoker.handle(
+                    topic.handler(),
+                    stored,
+                    plan.options().handlerTimeout().isEmpty() ? () -> {} : () -> onTimeout(piece));
         } catch (Throwable failure) { // any exception or error from the application nacks its messages
             if (first.isOverdue()) {
                 overdueCount.decrementAndGet();
+                piece.forEach(HeldMessage::clearOverdue);
             }
-            handlerInvoker.withFailureMdc(() -> settleAfter(failure, messages));
+            var outcomes = new CallOutcomes(piece, failure instanceof InterruptedException);
+            handlerInvoker.withFailureMdc(
+                    () -> Failures.settle(messages, HeldMessage.orderingOf(messages), failure, outcomes));
             if (failure instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
             }
@@ -125,37 +143,86 @@ final class LeaseProcessor {
         return true;
     }
 
-    private void settleAfter(Throwable failure, List<HeldMessage> messages) {
-        Ordering ordering = messages.get(0).batch().mode().ordering();
-        Failures.settle(
-                messages,
-                HeldMessage::message,
-                ordering,
-                failure,
-                this::failed,
-                HeldMessage::release,
-                HeldMessage::ack);
+    private static boolean mayExpire(List<HeldMessage> messages) {
+        for (int i = 0; i < messages.size(); i++) {
+            if (messages.get(i).batch().mayExpire()) {
+                return true;
+            }
+        }
+        return false;
     }
 
-    private void failed(HeldMessage message, Throwable failure) {
-        int attempt = message.message().attempt();
-        Duration delay = Failures.delay(plan.retry(), attempt, failure);
+    private final class CallOutcomes implements Failures.Outcomes<HeldMessage> {
+        private final List<HeldMessage> piece;
+        private final boolean isInterrupted;
+
+        CallOutcomes(List<HeldMessage> piece, boolean isInterrupted) {
+            this.piece = piece;
+            this.isInterrupted = isInterrupted;
+        }
+
+        @Override
+        public StoredMessage stored(HeldMessage message) {
+            return message.message();
+        }
+
+        @Override
+        public void handled(HeldMessage message) {
+            message.ack();
+        }
+
+        @Override
+        public void skipped(HeldMessage message) {
+            message.release();
+        }
+
+        @Override
+        public void failed(HeldMessage message, Throwable failure) {
+            onFailed(message, failure);
+        }
+
+        @Override
+        public boolean mayGiveUp(HeldMessage message, Throwable failure) {
+            return rules.mayGiveUp(message.message().attempt(), failure);
+        }
+
+        @Override
+        public boolean tryAlone(HeldMessage message) {
+            if (isInterrupted
+                    || Thread.currentThread().isInterrupted()
+                    || stopping.getAsBoolean()
+                    || message.isExpired()) {
+                message.release();
+                return false;
+            }
+            // Releasing the key's later messages instead would make them fail in another batch, once for each of them.
+            return handleNow(List.of(message), piece)
+                    || (message.isOrdered() && message.awaitDeadLetter(DEAD_LETTER_WAIT_MS));
+        }
+    }
+
+    private void onFailed(HeldMessage message, Throwable failure) {
         StoredMessage failed = message.message();
+        int attempt = failed.attempt();
+        Duration delay = Failures.delay(plan.retry(), attempt, failure);
         String reason = FailureText.of(message.memberName(), failure);
-        if (delay.equals(Failures.NEVER)) {
-            LOG.warn("Dead-lettering message {} (group '{}')", failed, plan.group(), failure);
+        FailureLog log = handlerInvoker.failureLog();
+        // The queue would dead-letter it by itself, but would not say when the key's next message may follow.
+        boolean endsKeysWait = topic.countMax() > 1 && message.isOrdered() && rules.isExhausted(attempt, failure);
+        if (delay.equals(Failures.NEVER) || endsKeysWait) {
+            log.warn(failure, "Dead-lettering message {} (group '{}')", failed, plan.group());
             message.deadLetter(reason);
             return;
         }
         if (!(failure instanceof RetryLaterException)) { // a retry that the handler requested is not logged
-            LOG.warn(
+            log.warn(
+                    failure,
                     "Handler of group '{}' failed for message {} (attempt {}), retrying in {}{}",
                     plan.group(),
                     failed,
                     attempt,
                     delay,
-                    plan.retry().attempts() == 0 ? " unless the group's attempts are used up" : "",
-                    failure);
+                    plan.retry().attempts() == 0 ? " unless the group's attempts are used up" : "");
         }
         message.retry(delay, plan.retry().attempts(), reason);
     }

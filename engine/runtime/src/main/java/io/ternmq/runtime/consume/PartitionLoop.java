@@ -81,7 +81,7 @@ final class PartitionLoop implements ReadWindow.Owner {
         this.outageLog = new OutageLog(LOG, "Reading " + partition);
         // A message of the retry topic has left the order of its key already.
         Ordering ordering = RetryTopic.contains(partition) ? Ordering.NONE : plan.ordering();
-        this.window = new ReadWindow(engine, partition, ordering, topic.countMax(), this);
+        this.window = new ReadWindow(engine, partition, ordering, topic.size(), this);
     }
 
     synchronized void start(long fromOffset, int epoch, boolean startsPaused) {
@@ -103,6 +103,11 @@ final class PartitionLoop implements ReadWindow.Owner {
         paused = false;
         window.setPaused(false);
         readNext();
+    }
+
+    /** See {@link TopicConsumption#flush}. */
+    boolean flush() {
+        return window.flush();
     }
 
     void pause() {

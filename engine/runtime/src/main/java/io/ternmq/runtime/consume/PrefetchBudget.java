@@ -1,5 +1,7 @@
 package io.ternmq.runtime.consume;
 
+import io.ternmq.BatchSize;
+import io.ternmq.engine.GroupMember;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -9,6 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * that the handlers can process at once. The adaptive part is the number that they process within {@link #AHEAD} at
  * their recent rate. Fast handlers thus never wait for messages, and slow handlers withhold only a few messages from
  * other members. Thread-safe.
+ *
+ * <p>Whatever the count, nothing is received while the held messages take a quarter of the heap.
  *
  * <p>In a fair group, a small key's message waits behind all prefetched messages of a large key. The adaptive part is
  * then only as large as it must be to bridge the time of a receive. It grows while messages arrive to find handlers
@@ -43,6 +47,9 @@ final class PrefetchBudget {
     /** Throughput-based prefetch is suspended while this many bytes of bodies, keys and headers are held. */
     static final long BYTES_MAX = 16L << 20;
 
+    /** Nothing is received while this many bytes are held. */
+    static final long HELD_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
+
     /** The interval for measuring throughput. */
     private static final long MEASURED_NS = 10_000_000;
 
@@ -57,6 +64,7 @@ final class PrefetchBudget {
 
     private final int handlerCapacity;
     private final int spareCount;
+    private final BatchSize batchSize;
     private volatile int countMin;
     private final int adaptiveMax;
     private final AtomicInteger count = new AtomicInteger();
@@ -80,7 +88,8 @@ final class PrefetchBudget {
      * @param handlerCapacity the number of messages the handlers can process at once
      * @param adaptiveMax how far the limit grows with throughput
      */
-    PrefetchBudget(int handlerCapacity, int adaptiveMax, long nowNs) {
+    PrefetchBudget(int handlerCapacity, BatchSize batchSize, int adaptiveMax, long nowNs) {
+        this.batchSize = batchSize;
         this.spareCount = Math.min(handlerCapacity, SPARE_MAX);
         this.countMin = handlerCapacity + spareCount;
         this.countMax = countMin;
@@ -194,10 +203,15 @@ final class PrefetchBudget {
     /**
      * Returns the number of held messages at which another receive is worthwhile: half of the limit. The limit of a
      * fair group is so small that no message would be waiting by then, so it is refilled when half of those have started.
+     * The same goes for hundreds of handlers, half of which would be idle by then. Messages that wait for their batch to
+     * fill never keep it from filling.
      */
     int refillCount() {
         int limit = countMax;
-        return Math.min(limit - 1, (isFair ? limit + handlerCapacity : limit) / 2);
+        int receiveMin = Math.max(GroupMember.RECEIVE_MAX, batchSize.countMax());
+        int halfStarted = (limit + handlerCapacity) / 2;
+        int due = isFair ? halfStarted : Math.max(limit / 2, Math.min(halfStarted, limit - receiveMin));
+        return Math.min(limit - 1, Math.max(due, batchSize.countMin() - 1));
     }
 
     /** Returns the free budget, or 0 while more than {@link #refillCount} messages are held. */
@@ -205,7 +219,7 @@ final class PrefetchBudget {
         measure(nowNs);
         int adaptive = hasBytesLeft() ? (int) Math.min(adaptiveMax, donePerNs * AHEAD.toNanos()) : 0;
         countMax = countMin + (isFair ? Math.min(adaptive, fairAdaptive) : adaptive);
-        return count.get() <= refillCount() ? countMax - count.get() : 0;
+        return count.get() <= refillCount() && bytes.get() < HELD_BYTES_MAX ? countMax - count.get() : 0;
     }
 
     private void measure(long nowNs) {

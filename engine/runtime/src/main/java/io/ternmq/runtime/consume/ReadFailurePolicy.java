@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Decides what happens to a message that was read by offset and whose handler threw. */
-@FunctionalInterface
 interface ReadFailurePolicy {
 
     sealed interface Verdict {}
@@ -23,6 +22,9 @@ interface ReadFailurePolicy {
      * @param isOrdered whether later messages wait for this one
      */
     Verdict failed(StoredMessage message, Throwable failure, boolean isOrdered);
+
+    /** Returns whether {@link #failed} may end the message's attempts. May block. */
+    boolean mayGiveUp(StoredMessage message, Throwable failure);
 
     /** Returns whether an operator has paused the group, so that the messages which the member keeps must wait. Blocks. */
     default boolean isPaused() {

@@ -84,17 +84,59 @@ final class ReadPiece {
             call.subList(stopped.handledCount(), call.size())
                     .forEach(entry -> returned.add(Returned.afterBackoff(entry)));
         } catch (Throwable failure) { // any exception or error from the application fails its messages
-            invoker.withFailureMdc(() -> Failures.settle(
-                    call,
-                    Entry::message,
-                    window.ordering(),
-                    failure,
-                    this::onFailed,
-                    entry -> returned.add(Returned.skipped(entry)),
-                    entry -> window.finish(List.of(entry))));
+            invoker.withFailureMdc(
+                    () -> Failures.settle(call, window.ordering(), failure, new CallOutcomes(invoker, topic, failure)));
             if (failure instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
             }
+        }
+    }
+
+    private final class CallOutcomes implements Failures.Outcomes<Entry> {
+        private final HandlerInvoker invoker;
+        private final TopicPlan topic;
+        private final boolean isInterrupted;
+
+        CallOutcomes(HandlerInvoker invoker, TopicPlan topic, Throwable failure) {
+            this.invoker = invoker;
+            this.topic = topic;
+            this.isInterrupted = failure instanceof InterruptedException;
+        }
+
+        @Override
+        public StoredMessage stored(Entry entry) {
+            return entry.message();
+        }
+
+        @Override
+        public void handled(Entry entry) {
+            window.finish(List.of(entry));
+        }
+
+        @Override
+        public void skipped(Entry entry) {
+            returned.add(Returned.skipped(entry));
+        }
+
+        @Override
+        public void failed(Entry entry, Throwable failure) {
+            onFailed(entry, failure);
+        }
+
+        @Override
+        public boolean mayGiveUp(Entry entry, Throwable failure) {
+            return failures.mayGiveUp(entry.message(), failure);
+        }
+
+        @Override
+        public boolean tryAlone(Entry entry) {
+            int returnedCount = returned.size();
+            if (isInterrupted || Thread.currentThread().isInterrupted() || window.isStopping()) {
+                returned.add(Returned.afterBackoff(entry));
+            } else {
+                invoke(invoker, topic, List.of(entry));
+            }
+            return returned.size() == returnedCount;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ternmq.runtime.consume;
 
+import io.ternmq.BatchSize;
 import io.ternmq.Partition;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.Futures;
@@ -94,7 +95,7 @@ final class ReadWindow {
     private final Engine engine;
     private final Partition partition;
     private final Ordering ordering;
-    private final int batchSize;
+    private final BatchSize batchSize;
     private final Owner owner;
 
     private final SequencedSet<Entry> unfinished = new LinkedHashSet<>();
@@ -103,6 +104,11 @@ final class ReadWindow {
     private final Map<String, Deque<Entry>> busyKeys = new HashMap<>();
 
     private final Map<Object, Engine.Scheduled> timers = new HashMap<>();
+
+    /** The newest messages, while they are too few for a batch. */
+    private final List<Entry> filling = new ArrayList<>();
+
+    private @Nullable Supplier<List<List<Entry>>> fillingTimer;
     private long bytes;
 
     /** The pieces and send-backs in progress. */
@@ -114,7 +120,7 @@ final class ReadWindow {
     private boolean isPaused;
     private boolean isStopping;
 
-    ReadWindow(Engine engine, Partition partition, Ordering ordering, int batchSize, Owner owner) {
+    ReadWindow(Engine engine, Partition partition, Ordering ordering, BatchSize batchSize, Owner owner) {
         this.engine = engine;
         this.partition = partition;
         this.ordering = ordering;
@@ -132,16 +138,51 @@ final class ReadWindow {
      * @param readOffset where the read began. It stands for the offset of a retried message, which reports its original
      */
     synchronized List<List<Entry>> add(List<StoredMessage> messages, long readOffset) {
-        List<Entry> ready = new ArrayList<>(messages.size());
         for (StoredMessage message : messages) {
             String key = ordering == Ordering.NONE ? "" : message.orderingKey();
             long offset = message.partition().equals(partition) ? message.offset() : readOffset;
             var entry = new Entry(message, offset, ordering.covers(key) ? key : null);
             unfinished.add(entry);
             bytes += entry.bytes;
-            Deque<Entry> waiting = entry.key == null ? null : busyKeys.get(key);
+            filling.add(entry);
+        }
+        int rest = filling.size() % batchSize.countMax();
+        List<List<Entry>> pieces = admit(filling.size() - (rest < batchSize.countMin() ? rest : 0));
+        if (!filling.isEmpty() && fillingTimer == null) {
+            Supplier<List<List<Entry>>> onTimeout = () -> admit(filling.size());
+            fillingTimer = onTimeout;
+            schedule(batchSize.waitMax(), onTimeout);
+        }
+        return pieces;
+    }
+
+    /** Starts the batch that waits to be filled. Returns whether any message is with a worker. */
+    boolean flush() {
+        List<List<Entry>> pieces;
+        synchronized (this) {
+            pieces = isStopping ? List.of() : admit(filling.size());
+        }
+        dispatch(pieces);
+        return !isSettled();
+    }
+
+    /** Lets the first messages of those that fill a batch start, unless their keys are busy. */
+    private List<List<Entry>> admit(int count) {
+        if (count == 0) {
+            return List.of();
+        }
+        Engine.Scheduled timer = timers.remove(fillingTimer);
+        if (timer != null) {
+            timer.cancel();
+        }
+        fillingTimer = null;
+        List<Entry> ready = new ArrayList<>(count);
+        List<Entry> admitted = filling.subList(0, count);
+        for (Entry entry : admitted) {
+            Deque<Entry> waiting = entry.key == null ? null : busyKeys.get(entry.key);
             (waiting == null ? ready : waiting).add(entry);
         }
+        admitted.clear();
         return start(ready);
     }
 
@@ -152,9 +193,9 @@ final class ReadWindow {
             }
         }
         // What fits into one call keeps the order of its offsets.
-        List<List<Entry>> pieces = !ready.isEmpty() && ready.size() <= batchSize && ordering != Ordering.ALL
+        List<List<Entry>> pieces = !ready.isEmpty() && ready.size() <= batchSize.countMax() && ordering != Ordering.ALL
                 ? List.of(ready)
-                : KeyRuns.pieces(ready, Entry::message, ordering, batchSize);
+                : KeyRuns.pieces(ready, Entry::message, ordering, batchSize.countMax());
         activeCount += pieces.size();
         return pieces;
     }

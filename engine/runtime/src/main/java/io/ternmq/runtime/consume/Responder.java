@@ -28,7 +28,8 @@ record Responder(Engine engine, Converters converters, String group, RequestHand
      *
      * @param chain the interceptors, ending in {@link #handle}
      */
-    void around(StoredMessage message, FailureMdc failureMdc, ConsumeInterceptor.Next chain) throws Exception {
+    void around(StoredMessage message, FailureMdc failureMdc, FailureLog failureLog, ConsumeInterceptor.Next chain)
+            throws Exception {
         RequestState state = engine.requestState(message);
         if (state == RequestState.EXPIRED) {
             LOG.warn(
@@ -46,11 +47,11 @@ record Responder(Engine engine, Converters converters, String group, RequestHand
             if (state != RequestState.PENDING) {
                 throw e;
             }
-            failureMdc.run(() -> LOG.warn(
+            failureMdc.run(() -> failureLog.warn(
+                    e,
                     "Handler of group '{}' failed for request {}; returning the failure to the caller",
                     group,
-                    message,
-                    e));
+                    message));
             await(message, engine.replyFailure(message, FailureText.of("group '" + group + "'", e)));
         }
     }

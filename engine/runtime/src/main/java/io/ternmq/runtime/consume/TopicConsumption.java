@@ -15,6 +15,9 @@ interface TopicConsumption {
      */
     CompletableFuture<Void> stop();
 
+    /** Starts the batches that wait to be filled. Returns whether any received message is unfinished. */
+    boolean flush();
+
     /** Gives up on handlers that are still running, so that their messages go to other members. */
     default void abandon() {}
 }

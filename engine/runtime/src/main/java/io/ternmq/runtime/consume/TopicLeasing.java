@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *   receive ─► held ──► handler ─┬─ returns ──► acknowledged
  *    ▲          │                └─ throws ───► retried or dead-lettered
  *    │          └─ renewed after a third of the lease, or after 15 s in a lane
- *    └── when half of the prefetch budget is free
+ *    └── when enough of the prefetch budget is free
  * </pre>
  * If fast handlers slow down or stall, the messages that were prefetched for them are released to other members.
  *
@@ -67,6 +67,8 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
     private final Workers<List<HeldMessage>> workers;
     private final PrefetchBudget budget;
     private final KeyRuns keyRuns;
+    private final @Nullable BatchFiller filler;
+    private final FailureLog failureLog;
     private final DelayedStarts delayedStarts = new DelayedStarts();
     private final Isolation isolation;
     private final OutageLog outageLog;
@@ -87,6 +89,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
     /** Whether the last receive had a message to isolate. More are likely, and all but one would be released. */
     private volatile boolean receivesSingly;
 
+    private volatile boolean hasWarnedOfFilling;
     private boolean drainsBacklog;
     private Engine.@Nullable Scheduled renewal;
     private boolean checksPace;
@@ -108,7 +111,9 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
         this.member = member;
         this.plan = plan;
         this.topic = topic;
-        this.handlers = new LeaseProcessor(plan, topic, handlerInvoker, () -> stopping);
+        this.handlers = new LeaseProcessor(plan, topic, handlerInvoker, new FailureRules(engine, plan), () -> stopping);
+        this.failureLog = handlerInvoker.failureLog();
+        this.filler = topic.fillsBatches() ? new BatchFiller(engine, topic.size(), this::start) : null;
         // Limiting the workers needs a real-time timer. Only the remote engine receives in bulk, and it always has one.
         this.isBulk = member.receiveMax() > GroupMember.RECEIVE_MAX;
         this.workers = new Workers<>(
@@ -116,7 +121,8 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
         this.receiveMax = Math.max(member.receiveMax(), topic.countMax());
         this.keyRuns = new KeyRuns(topic.countMax());
         int adaptiveMax = Math.max(PrefetchBudget.ADAPTIVE_MAX, RECEIVES_MAX * member.receiveMax());
-        this.budget = new PrefetchBudget(plan.concurrency() * topic.countMax(), adaptiveMax, engine.nanoTime());
+        this.budget =
+                new PrefetchBudget(plan.concurrency() * topic.countMax(), topic.size(), adaptiveMax, engine.nanoTime());
         this.outageLog = new OutageLog(
                 LOG, "Receiving messages from topic '" + topic.topic() + "' for group '" + plan.group() + "'");
         this.leaseTime = engine.renewable(plan.invisible());
@@ -153,7 +159,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
             cancelReceive(true);
         }
         isolation.onStopping(this);
-        release(workers.drain());
+        releasePrefetched();
         return stopped.whenComplete((nothing, failure) -> stopRenewing())
                 .thenCompose(nothing -> settlements.ended(SETTLE_WAIT_MS));
     }
@@ -260,7 +266,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
             ended(open, 0, 0);
         } else {
             DeliveryMode mode = modeOf(leases);
-            HeldBatch batch = new HeldBatch(engine, member, leases, mode, settlements);
+            HeldBatch batch = new HeldBatch(engine, member, leases, mode, settlements, failureLog);
             budget.onReceived(requested, leases.size(), mode.isFair());
             budget.setHasRates(mode.hasRates());
             if (mode.isFair()) {
@@ -296,10 +302,30 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
 
     @Override
     public void handle(List<HeldMessage> messages) {
-        workers.add(pieces(messages));
+        start(filler != null && mayFill(messages) ? filler.add(messages) : pieces(messages));
+    }
+
+    /** An ordered call has only one key, and waiting would make the messages of a rate limit start in a burst. */
+    private boolean mayFill(List<HeldMessage> messages) {
+        DeliveryMode mode = messages.get(0).batch().mode();
+        boolean mayFill = mode.ordering() != Ordering.ALL && !mode.hasRates();
+        if (!mayFill && !hasWarnedOfFilling) {
+            hasWarnedOfFilling = true;
+            LOG.warn(
+                    "Batches of topic '{}' do not wait to be filled, because group '{}' is ordered or has rate limits",
+                    topic.topic(),
+                    plan.group());
+        }
+        return mayFill;
+    }
+
+    private void start(List<List<HeldMessage>> pieces) {
+        if (!pieces.isEmpty()) {
+            workers.add(pieces);
+        }
         // these messages arrived while the queued ones were being released
         if (stopping || isolation.isActive()) {
-            release(workers.drain());
+            releasePrefetched();
         }
     }
 
@@ -324,6 +350,17 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
     @Override
     public void releasePrefetched() {
         release(workers.drain());
+        if (filler != null) {
+            release(filler.drain());
+        }
+    }
+
+    @Override
+    public boolean flush() {
+        if (filler != null) {
+            start(filler.drain());
+        }
+        return !budget.isEmpty();
     }
 
     @Override
@@ -375,7 +412,7 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
         workers.add(List.copyOf(queued.subList(0, kept)));
         release(queued.subList(kept, queued.size()));
         if (stopping) { // a concurrent stop() may have missed the messages that were just requeued
-            release(workers.drain());
+            releasePrefetched();
         }
     }
 
@@ -454,9 +491,11 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
         for (int i = 0; i < messages.size(); i++) {
             isolation.onFinished(messages.get(i));
             HeldBatch batch = messages.get(i).batch();
-            if (batch.release()) {
-                hold.remove(batch);
-                budget.removeBytes(batch.contentBytes());
+            if (batch.finish(messages.get(i))) {
+                budget.removeBytes(batch.dropFinished());
+                if (batch.isFinished()) {
+                    hold.remove(batch);
+                }
             }
         }
     }
@@ -486,10 +525,15 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
         renewal = engine.schedule(after.dividedBy(2), () -> {
             try {
                 if (workers.isShutdown() || handlers.areAllOverdue()) { // no handler will take the queued messages
-                    release(workers.drain());
+                    releasePrefetched();
                 }
-                Instant now = engine.clock().instant();
-                hold.forEach(batch -> batch.messages().forEach(message -> message.renew(leaseTime, after, now)));
+                Instant fresh = engine.clock().instant().plus(leaseTime).minus(after);
+                LeaseRenewals.start(
+                        hold.stream()
+                                .flatMap(batch -> batch.messages().stream())
+                                .filter(message -> message.endsBefore(fresh))
+                                .toList(),
+                        leaseTime);
             } catch (RuntimeException e) {
                 LOG.warn("Failed to renew the leases of group '{}', retrying", plan.group(), e);
             } finally {

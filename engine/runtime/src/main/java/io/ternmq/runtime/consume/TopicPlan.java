@@ -1,15 +1,21 @@
 package io.ternmq.runtime.consume;
 
 import io.ternmq.BatchHandler;
+import io.ternmq.BatchSize;
 import io.ternmq.Filter;
 
-/**
- * The subscription to one topic.
- *
- * @param countMax the maximum batch size, 1 to {@link #COUNT_MAX}
- */
-record TopicPlan(String topic, Filter filter, int countMax, BatchHandler handler) {
+/** The subscription to one topic. */
+record TopicPlan(String topic, Filter filter, BatchSize size, BatchHandler handler) {
 
-    /** The maximum batch size for a handler. */
-    static final int COUNT_MAX = 1_000;
+    TopicPlan(String topic, Filter filter, int countMax, BatchHandler handler) {
+        this(topic, filter, BatchSize.upTo(countMax), handler);
+    }
+
+    int countMax() {
+        return size.countMax();
+    }
+
+    boolean fillsBatches() {
+        return size.countMin() > 1;
+    }
 }

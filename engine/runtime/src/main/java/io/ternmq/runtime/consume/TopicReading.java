@@ -249,6 +249,15 @@ final class TopicReading implements TopicConsumption {
     }
 
     @Override
+    public boolean flush() {
+        List<PartitionLoop> all;
+        synchronized (this) {
+            all = List.copyOf(loops.values());
+        }
+        return all.stream().map(PartitionLoop::flush).reduce(false, Boolean::logicalOr);
+    }
+
+    @Override
     public CompletableFuture<Void> stop() {
         List<CompletableFuture<Void>> all = new ArrayList<>();
         synchronized (this) {

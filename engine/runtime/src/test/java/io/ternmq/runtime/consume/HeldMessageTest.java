@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,13 +47,17 @@ class HeldMessageTest {
     };
 
     private static LeasedMessage lease() {
+        return lease(0);
+    }
+
+    private static LeasedMessage lease(int bodyBytes) {
         StoredMessage.SenderHeaders none =
                 new StoredMessage.SenderHeaders(List.of(), Optional.empty(), Optional.empty(), Optional.empty(), 0);
         StoredMessage message = new StoredMessage(
                 new Partition("orders", "a", 0),
                 0,
                 "m",
-                new byte[0],
+                new byte[bodyBytes],
                 none,
                 Map.of(),
                 1,
@@ -71,7 +76,13 @@ class HeldMessageTest {
             }
         };
 
-        new HeldBatch(engine, busyOnce, List.of(lease()), DeliveryMode.PLAIN, new CallsInFlight())
+        new HeldBatch(
+                        engine,
+                        busyOnce,
+                        List.of(lease()),
+                        DeliveryMode.PLAIN,
+                        new CallsInFlight(),
+                        new FailureLog((_, _) -> () -> {}))
                 .messages()
                 .get(0)
                 .ack();
@@ -90,7 +101,13 @@ class HeldMessageTest {
                 throw new ClosedException("closed");
             }
         };
-        HeldMessage held = new HeldBatch(closed, member, List.of(lease()), DeliveryMode.PLAIN, new CallsInFlight())
+        HeldMessage held = new HeldBatch(
+                        closed,
+                        member,
+                        List.of(lease()),
+                        DeliveryMode.PLAIN,
+                        new CallsInFlight(),
+                        new FailureLog((_, _) -> () -> {}))
                 .messages()
                 .get(0);
 
@@ -98,8 +115,56 @@ class HeldMessageTest {
     }
 
     @Test
+    void aRoundOfRenewalsHasABoundedNumberInFlightAndReachesEveryLease() {
+        Queue<CompletableFuture<LeasedMessage>> inFlight = new ArrayDeque<>();
+        StandInMember slow = new StandInMember() {
+            @Override
+            public CompletableFuture<LeasedMessage> extend(LeasedMessage lease, Duration invisible) {
+                var renewal = new CompletableFuture<LeasedMessage>();
+                inFlight.add(renewal);
+                return renewal;
+            }
+        };
+        HeldBatch batch = batchOf(slow, Collections.nCopies(3 * LeaseRenewals.IN_FLIGHT_MAX, lease()));
+
+        LeaseRenewals.start(batch.messages(), Duration.ofMinutes(1));
+
+        int count = 0;
+        for (; !inFlight.isEmpty(); count++) {
+            assertThat(inFlight.size()).isLessThanOrEqualTo(LeaseRenewals.IN_FLIGHT_MAX);
+            inFlight.remove().complete(lease());
+        }
+        assertThat(count).isEqualTo(batch.messages().size());
+    }
+
+    @Test
+    void oneSlowMessageDoesNotKeepItsWholeReceiveInMemory() {
+        HeldBatch batch = batchOf(member, Collections.nCopies(256, lease(32 << 10)));
+        List<HeldMessage> all = batch.messages();
+        long bytes = batch.contentBytes();
+
+        for (HeldMessage each : all.subList(1, all.size())) {
+            bytes -= batch.finish(each) ? batch.dropFinished() : 0;
+        }
+
+        assertThat(batch.messages()).containsExactly(all.get(0));
+        assertThat(bytes).isEqualTo(all.get(0).message().contentBytes());
+    }
+
+    private HeldBatch batchOf(StandInMember holder, List<LeasedMessage> leases) {
+        return new HeldBatch(
+                engine, holder, leases, DeliveryMode.PLAIN, new CallsInFlight(), new FailureLog(engine::schedule));
+    }
+
+    @Test
     void failedDeadLetterMoveIsRetriedWithTheCurrentHandle() {
-        HeldBatch batch = new HeldBatch(engine, member, List.of(lease()), DeliveryMode.PLAIN, new CallsInFlight());
+        HeldBatch batch = new HeldBatch(
+                engine,
+                member,
+                List.of(lease()),
+                DeliveryMode.PLAIN,
+                new CallsInFlight(),
+                new FailureLog((_, _) -> () -> {}));
         batch.messages().get(0).deadLetter("why");
         engine.scheduled.remove().run();
         assertThat(buried).containsExactly("lease+", "lease++");

@@ -2,6 +2,7 @@ package io.ternmq.runtime.consume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.BatchSize;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +12,8 @@ class PrefetchBudgetTest {
     private static final int LEAST = 2 * HANDLED;
 
     private long nowNs = -1;
-    private final PrefetchBudget budget = new PrefetchBudget(HANDLED, PrefetchBudget.ADAPTIVE_MAX, nowNs);
+    private final PrefetchBudget budget =
+            new PrefetchBudget(HANDLED, BatchSize.upTo(1), PrefetchBudget.ADAPTIVE_MAX, nowNs);
 
     @Test
     void asManyAsHandlersMayHaveAndAsManyAgainAreHeldAtFirst() {
@@ -58,8 +60,22 @@ class PrefetchBudgetTest {
 
     @Test
     void spareMessagesAreLimitedForAnyNumberOfHandlers() {
-        assertThat(new PrefetchBudget(10_000, PrefetchBudget.ADAPTIVE_MAX, 0).available(0))
+        assertThat(new PrefetchBudget(10_000, BatchSize.upTo(1), PrefetchBudget.ADAPTIVE_MAX, 0).available(0))
                 .isEqualTo(10_000 + PrefetchBudget.SPARE_MAX);
+    }
+
+    @Test
+    void thousandsOfHandlersAreRefilledBeforeOneIsIdle() {
+        assertThat(new PrefetchBudget(10_000, BatchSize.upTo(1), PrefetchBudget.ADAPTIVE_MAX, 0).refillCount())
+                .isEqualTo(10_000 + PrefetchBudget.SPARE_MAX / 2);
+    }
+
+    @Test
+    void nothingIsReceivedWhileTheHeldMessagesTakeAQuarterOfTheHeap() {
+        budget.add(1, PrefetchBudget.HELD_BYTES_MAX);
+        assertThat(room()).isZero();
+        budget.removeBytes(1);
+        assertThat(room()).isEqualTo(LEAST - 1);
     }
 
     @Test
@@ -73,7 +89,7 @@ class PrefetchBudgetTest {
 
     @Test
     void inOrderNoneIsTakenAheadBecauseHandlersAreQuick() {
-        PrefetchBudget still = new PrefetchBudget(HANDLED, 0, 0);
+        PrefetchBudget still = new PrefetchBudget(HANDLED, BatchSize.upTo(1), 0, 0);
         still.add(1_000, 0);
         assertThat(still.remove(1_000)).isZero();
         assertThat(still.available(TimeUnit.MILLISECONDS.toNanos(10))).isEqualTo(LEAST);

@@ -2,6 +2,7 @@ package io.ternmq.runtime.consume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.BatchSize;
 import io.ternmq.Partition;
 import io.ternmq.engine.StoredFields;
 import io.ternmq.engine.StoredMessage;
@@ -53,7 +54,7 @@ class ReadWindowTest implements ReadWindow.Owner {
     void noMessagePassesAnUnfinishedOneOfItsKeyAndNoOffsetPassesAny(long seed) {
         var random = new Random(seed);
         Ordering ordering = List.of(Ordering.values()).get(random.nextInt(Ordering.values().length));
-        var window = new ReadWindow(engine, PARTITION, ordering, 1 + random.nextInt(4), this);
+        var window = new ReadWindow(engine, PARTITION, ordering, BatchSize.upTo(1 + random.nextInt(4)), this);
         long readOffset = 0;
         boolean isReading = false;
         for (int step = 0;
@@ -110,7 +111,7 @@ class ReadWindowTest implements ReadWindow.Owner {
 
     @Test
     void readingPausesOnceTheLimitWaitsBehindAFailedMessage() {
-        var window = new ReadWindow(engine, PARTITION, Ordering.KEYS, 1, this);
+        var window = new ReadWindow(engine, PARTITION, Ordering.KEYS, BatchSize.upTo(1), this);
         List<Entry> first = window.add(List.of(message(0, "stuck")), 0).getFirst();
         window.end(first, List.of(new Returned(first.getFirst(), Duration.ofHours(1))));
 

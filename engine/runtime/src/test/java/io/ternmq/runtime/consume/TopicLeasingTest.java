@@ -490,6 +490,7 @@ class TopicLeasingTest {
         TopicPlan topic = new TopicPlan("orders", Filter.all(), batchSize, messages -> handler.handle(messages.get(0)));
         ConsumerPlan.Options options = new ConsumerPlan.Options(
                 Optional.empty(),
+                false,
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -512,7 +513,8 @@ class TopicLeasingTest {
                 List.of(),
                 new ContextPropagation(),
                 new Converters(List.of()),
-                timeout.map(time -> new HandlerTimeout(engine::schedule, time)).orElse(null));
+                timeout.map(time -> new HandlerTimeout(engine::schedule, time)).orElse(null),
+                new FailureLog((_, _) -> () -> {}));
         TopicLeasing leasing =
                 new TopicLeasing(engine, member, plan, topic, handlerInvoker, executor, new Isolation(engine));
         leasing.resume();

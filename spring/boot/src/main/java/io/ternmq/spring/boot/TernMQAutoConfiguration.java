@@ -1,6 +1,7 @@
 package io.ternmq.spring.boot;
 
 import io.ternmq.TernMQ;
+import io.ternmq.engine.VirtualThreads;
 import io.ternmq.spring.TernTemplate;
 import io.ternmq.spring.config.ListenerConfiguration;
 import io.ternmq.spring.config.QueuePostProcessor;
@@ -25,7 +26,6 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Primary;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
-import org.springframework.core.task.VirtualThreadTaskExecutor;
 
 /**
  * Opens the configured queues and runs listeners. If the application defines its own {@link TernMQ},
@@ -136,7 +136,7 @@ public final class TernMQAutoConfiguration {
      */
     private static Optional<Executor> virtualThreads(Environment environment) {
         return environment.getProperty("spring.threads.virtual.enabled", Boolean.class, false)
-                ? Optional.of(new VirtualThreadTaskExecutor("ternmq-"))
+                ? Optional.of(new VirtualThreads("ternmq-"))
                 : Optional.empty();
     }
 }

@@ -29,7 +29,7 @@ public record TernMQProperties(
      *
      * @param group Default consumer group. By default the application's name.
      * @param autoStartup Whether listeners start with the application.
-     * @param concurrency Number of concurrent calls per listener and topic, 1 to 1,024. By default 16.
+     * @param concurrency Number of concurrent calls per listener and topic, 1 to 100,000. By default 16.
      * @param lane Canary lane that listeners join.
      * @param closeTimeout How long a stopping listener waits for running calls.
      * @param retry Retry policy for failed messages.

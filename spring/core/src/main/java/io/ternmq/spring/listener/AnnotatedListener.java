@@ -1,5 +1,6 @@
 package io.ternmq.spring.listener;
 
+import io.ternmq.BatchSize;
 import io.ternmq.ConsumerBuilder;
 import io.ternmq.Filter;
 import io.ternmq.Retry;
@@ -7,6 +8,7 @@ import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import io.ternmq.spring.TernListener;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -151,6 +153,11 @@ final class AnnotatedListener {
                         .duration("acknowledgeWithin", annotation.acknowledgeWithin())
                         .orElse(PendingAcknowledgement.TIMEOUT),
                 List.of(annotation.retry().only()));
+        Optional<Integer> batchMin = expressions.number("batchMin", annotation.batchMin());
+        Optional<Duration> batchWait = expressions.duration("batchWait", annotation.batchWait());
+        require(batchMin.isEmpty() || batchWait.isPresent(), "batchMin without batchWait (expected: a longest wait)");
+        require(batchWait.isEmpty() || batch != 0, "batchWait without batch (expected: a maximum batch size)");
+        require(batchWait.isEmpty() || !annotation.ordered(), "batchWait and ordered (expected: one of them)");
         if (method.responds()) {
             require(batch == 0, "a return value for a batch (expected: void, or no batch)");
             require(
@@ -159,10 +166,15 @@ final class AnnotatedListener {
             topics.forEach(topic -> settings.add(consumer -> consumer.answer(topic, filter, calls::respond)));
         } else if (batch != 0) {
             require(batch >= 1 && batch <= BATCH_MAX, "batch: " + batch + " (expected: 1 to " + BATCH_MAX + ")");
+            int least = batchMin.orElse(batchWait.isPresent() ? batch : 1);
+            require(
+                    least >= 1 && least <= batch,
+                    "batchMin: " + least + " (expected: 1 to the batch size, " + batch + ")");
+            BatchSize size = new BatchSize(least, batch, batchWait.orElse(Duration.ZERO));
             topics.forEach(topic -> settings.add(consumer -> consumer.onBatch(
                     topic,
                     filter,
-                    batch,
+                    size,
                     messages -> calls.handle(messages, annotation.ordered(), !annotation.unordered()))));
         } else {
             topics.forEach(topic -> settings.add(consumer -> consumer.on(topic, filter, calls::handle)));

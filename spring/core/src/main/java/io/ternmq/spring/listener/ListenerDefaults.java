@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
  * @param lane the canary lane that listeners join
  * @param retry the retry policy
  * @param closeTimeout how long a stopping listener waits for running calls
- * @param executor runs the listeners; empty for TernMQ's handler threads
+ * @param executor runs the listeners; empty for platform threads
  */
 public record ListenerDefaults(
         String group,
@@ -56,7 +56,7 @@ public record ListenerDefaults(
     ConsumerBuilder applyTo(ConsumerBuilder consumer) {
         concurrency.ifPresent(consumer::concurrency);
         lane.ifPresent(consumer::lane);
-        executor.ifPresent(consumer::executor);
+        executor.ifPresentOrElse(consumer::executor, consumer::platformThreads);
         return consumer.retry(retry).closeTimeout(closeTimeout);
     }
 }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.AllocationStrategies;
 import io.ternmq.AllocationStrategy;
+import io.ternmq.BatchSize;
 import io.ternmq.ConsumerBuilder;
 import io.ternmq.Filter;
 import io.ternmq.GroupDescription;
@@ -55,6 +56,7 @@ import org.jspecify.annotations.Nullable;
 final class Consumers extends Part implements AutoCloseable {
 
     static final Duration SHORT_LEASE = Duration.ofSeconds(10);
+    static final String SHARED_FAILURE = "some message of this batch is invalid";
     private static final Duration RETRY_DELAY = Duration.ofMillis(20);
     private static final Duration POSTPONEMENT = Duration.ofHours(1);
     private static final int INSTANCES = 3;
@@ -237,13 +239,22 @@ final class Consumers extends Part implements AutoCloseable {
         }
         if (random.nextBoolean()) {
             consumer.executor(threads);
+        } else if (member.number() % 3 == 2) {
+            consumer.platformThreads();
         }
         if (!member.lane().isEmpty()) {
             consumer.lane(member.lane());
         }
         int batchSize = pick(List.of(1, 1, 5, 1_000));
         for (String topic : member.topics()) {
-            if (batchSize == 1) {
+            if (run.has(Row.FAILING_BATCHES)) {
+                BatchSize size = BatchSize.upTo(Math.max(3, batchSize));
+                consumer.onBatch(
+                        topic,
+                        filter,
+                        mode == Mode.ORDERED_LEASES ? size : size.atLeast(3, RETRY_DELAY),
+                        batch -> handleOrFailAll(member, batch));
+            } else if (batchSize == 1) {
                 consumer.on(topic, filter, message -> handle(member, List.of(message)));
             } else {
                 consumer.onBatch(topic, filter, batchSize, batch -> handle(member, batch));
@@ -321,6 +332,15 @@ final class Consumers extends Part implements AutoCloseable {
                 case DEAD_LETTER -> lease.deadLetter();
             }
             isBlocked = (outcome == Outcome.RETRY || outcome == Outcome.POSTPONE) && mode == Mode.ORDERED_LEASES;
+        }
+    }
+
+    /** Only a message that fails alone is dead in the model, so the audit finds any other dead letter. */
+    private void handleOrFailAll(Member member, List<ReceivedMessage> batch) throws Exception {
+        switch (model.failTogether(member, batch.stream().map(items::identify).toList())) {
+            case DEAD_LETTER -> throw new IOException(SHARED_FAILURE);
+            case RETRY -> throw new RetryLaterException(RETRY_DELAY);
+            case ACKNOWLEDGE, POSTPONE -> handle(member, batch);
         }
     }
 

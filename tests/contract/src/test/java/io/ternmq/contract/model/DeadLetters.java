@@ -37,6 +37,9 @@ final class DeadLetters extends Part {
                     .as("%s: dead letters", Rule.MESSAGES_ARE_CONSERVED)
                     .isSubsetOf(handles.keySet());
         });
+        assertThat(letters.browse(MessageSelection.ALL))
+                .as("%s: dead letters with the error of their batch", Rule.THE_HEALTHY_GO_ON)
+                .noneMatch(letter -> letter.failure().orElse("").contains(Consumers.SHARED_FAILURE));
         handles.keySet().removeIf(item -> !dead.contains(item) && run.model.state(item) != State.EXPIRED);
         DeadLetterPlan plan = isExact && handles.size() % 2 == 1 ? letters.plan(DeadLetterSelection.ALL) : null;
         if (plan != null && plan.count() == handles.size()) {

@@ -180,7 +180,7 @@ final class Items extends Part {
                             ? FAILING + random.nextInt(3)
                             : run.applies(Row.RATE_LIMIT) ? METERED_TENANT : pick(TENANTS));
         }
-        if (run.applies(Row.RETRIES)) {
+        if (run.applies(Row.RETRIES) || (run.has(Row.FAILING_BATCHES) && random.nextInt(3) == 0)) {
             item.failures.addAll(pick(List.of(
                     List.of(Outcome.RETRY),
                     List.of(Outcome.RETRY),

@@ -183,6 +183,7 @@ final class Program implements AutoCloseable {
                 List.of(this::pauseOrResumeKey, tenants::changeWeightAndRate, afterSend(tenants::changeHeader));
             case FILTERS -> List.of(afterSend(consumers::startAny));
             case RETRIES -> List.of(this::sendSomething, deadLetters::retryAll);
+            case FAILING_BATCHES -> List.of(this::sendBurst, this::sendBurst, deadLetters::retryAll);
             case BUSY_HANDLERS ->
                 List.of(() -> blockHandlers(Duration.ofSeconds(8)), () -> blockHandlers(Duration.ZERO));
             case SLOW_HANDLERS ->
@@ -249,6 +250,15 @@ final class Program implements AutoCloseable {
             sendSomething();
             action.run();
         };
+    }
+
+    /** Messages that wait for a consumer arrive in one batch. */
+    private void sendBurst() throws Exception {
+        consumers.stopAll();
+        for (int i = 0; i < 8; i++) {
+            sendSomething();
+        }
+        consumers.startFor(Part.TAGS);
     }
 
     private void sendThrottled() throws Exception {

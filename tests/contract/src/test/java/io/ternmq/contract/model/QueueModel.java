@@ -287,6 +287,22 @@ final class QueueModel {
         return item.state == State.VISIBLE && !item.failures.isEmpty() ? item.failures.remove() : Outcome.ACKNOWLEDGE;
     }
 
+    /** Returns how a batch fails as a whole, before any of its work is done; {@code ACKNOWLEDGE} if it does not. */
+    synchronized Outcome failTogether(Member member, List<Item> batch) {
+        Item guilty = batch.stream()
+                .filter(item -> item.state == State.VISIBLE && !item.isStuck && !item.failures.isEmpty())
+                .findFirst()
+                .orElse(null);
+        if (guilty == null || batch.size() == 1 || dead.contains(member)) {
+            return Outcome.ACKNOWLEDGE;
+        }
+        if (guilty.failures.element() == Outcome.DEAD_LETTER) {
+            return Outcome.DEAD_LETTER;
+        }
+        batch.forEach(item -> item.hasFailed = true);
+        return guilty.failures.remove();
+    }
+
     private static boolean sharesOrderingKey(Item item, Item other) {
         return item.hasOrderingKey
                 && (other.hasOrderingKey || other.path.equals(DIRECT))

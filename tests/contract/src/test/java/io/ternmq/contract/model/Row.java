@@ -52,6 +52,8 @@ enum Row {
     RETRIES(Kind.GROUP),
     /** Handlers fail for some keys for good, and their retries come after an hour. */
     FAILING_KEYS(Kind.GROUP),
+    /** A handler throws one exception for a whole batch that has a failing message, and batches wait to be filled. */
+    FAILING_BATCHES(Kind.GROUP),
     BUSY_HANDLERS(Kind.GROUP),
     /** Handlers outlast their leases. */
     SLOW_HANDLERS(Kind.GROUP),

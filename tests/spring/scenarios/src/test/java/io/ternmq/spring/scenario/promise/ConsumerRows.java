@@ -1,6 +1,7 @@
 package io.ternmq.spring.scenario.promise;
 
 import io.ternmq.AllocationStrategies;
+import io.ternmq.BatchSize;
 import io.ternmq.ConsumerBuilder;
 import io.ternmq.Filter;
 import io.ternmq.Retry;
@@ -54,6 +55,15 @@ final class ConsumerRows {
                     "batch",
                     "onBatch(String, Filter, int, BatchHandler)",
                     (consumer, topic, handler) -> consumer.onBatch(topic, Filter.all(), 2, handler::handleBatch)));
+            rows.add(row(
+                    mode,
+                    "filled",
+                    "onBatch(String, Filter, BatchSize, BatchHandler)",
+                    (consumer, topic, handler) -> consumer.onBatch(
+                            topic,
+                            Filter.all(),
+                            BatchSize.upTo(3).atLeast(2, Duration.ofMillis(20)),
+                            handler::handleBatch)));
         }
         rows.add(annotated("single", true));
         rows.add(annotated("broadcast", false));
