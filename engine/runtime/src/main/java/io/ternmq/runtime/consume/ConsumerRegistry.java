@@ -45,7 +45,7 @@ public final class ConsumerRegistry {
     private final Set<ConnectingSubscription> connecting = ConcurrentHashMap.newKeySet();
 
     private @Nullable Isolation isolation;
-    private @Nullable KeepAlive keepAlive;
+    private @Nullable JvmKeepAlive keepAlive;
 
     public ConsumerRegistry(Engine engine, ContextPropagation contextPropagation, Converters converters) {
         this.engine = engine;
@@ -144,7 +144,7 @@ public final class ConsumerRegistry {
 
     private synchronized void updateKeepAlive() {
         if (keepAlive == null) {
-            keepAlive = new KeepAlive();
+            keepAlive = new JvmKeepAlive();
         }
         keepAlive.set(!running.isEmpty() || !connecting.isEmpty());
     }

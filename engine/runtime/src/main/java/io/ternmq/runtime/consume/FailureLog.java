@@ -1,5 +1,6 @@
 package io.ternmq.runtime.consume;
 
+import io.ternmq.ClosedException;
 import io.ternmq.engine.Engine;
 import java.time.Duration;
 import java.util.HashMap;
@@ -103,7 +104,7 @@ final class FailureLog {
         Repeats repeats = kinds.computeIfAbsent(kind, _ -> new Repeats());
         repeats.isRecent = true;
         if (timer == null) {
-            timer = scheduler.schedule(INTERVAL, this::endInterval);
+            startInterval();
         }
         if (repeats.lineCount < LINES_MAX) {
             repeats.lineCount++;
@@ -117,7 +118,18 @@ final class FailureLog {
     private synchronized void endInterval() {
         kinds.values().removeIf(repeats -> !repeats.isRecent);
         summarize();
-        timer = kinds.isEmpty() ? null : scheduler.schedule(INTERVAL, this::endInterval);
+        timer = null;
+        if (!kinds.isEmpty()) {
+            startInterval();
+        }
+    }
+
+    private void startInterval() {
+        try {
+            timer = scheduler.schedule(INTERVAL, this::endInterval);
+        } catch (ClosedException closed) {
+            timer = () -> {}; // a handler has outlived its queue
+        }
     }
 
     private void summarize() {

@@ -141,6 +141,9 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
     @Override
     public void pause() {
         cancelReceive(true);
+        if (filler != null) { // no more messages will come to fill the batch
+            release(filler.drain());
+        }
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.ternmq.runtime.consume;
 
-import org.slf4j.event.Level;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.runtime.StandInEngine;
@@ -9,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
+import org.slf4j.event.Level;
 import org.slf4j.event.SubstituteLoggingEvent;
 import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.helpers.SubstituteLogger;
@@ -71,7 +71,8 @@ class FailureLogTest {
     }
 
     private List<String> lines() {
-        return logged.stream().filter(event -> event.getLevel() == Level.WARN)
+        return logged.stream()
+                .filter(event -> event.getLevel() == Level.WARN)
                 .map(event -> MessageFormatter.basicArrayFormat(event.getMessage(), event.getArgumentArray()))
                 .toList();
     }

@@ -65,6 +65,23 @@ class LimitsDocTest {
         An embedded queue and a queue in a database report their limits in the same way.
         """;
 
+    private static final String TAIL = """
+
+        ## A Java consumer
+
+        These apply to each topic of a consumer or a Spring listener, on every engine. They are not reported as problems.
+
+        | limits | size | at the limit |
+        |---|---|---|
+        | concurrent handler calls | `concurrency`: 16 by default, up to 100,000 | Messages wait. |
+        | a batch | 1,000 messages, and a wait of 1 h | The builder throws. |
+        | messages that wait for a handler | up to 512, and those of the next 100 ms | The consumer receives no more. |
+        | the size of the held messages | a quarter of the heap | The consumer receives no more. |
+        | lease renewals in flight | 2,048 | Further renewals wait. |
+
+        `partition-open-messages` and `group-open-messages` above also bound how many handlers of a group get a message.
+        """;
+
     private static String introduction(Effect effect) {
         return switch (effect) {
             case SHARED -> """
@@ -100,6 +117,7 @@ class LimitsDocTest {
                     .filter(kind -> kind.effect() == effect)
                     .forEach(kind -> page.append(row(kind)));
         }
+        page.append(TAIL);
         if (Boolean.getBoolean("tern.docs.write")) {
             Files.writeString(PAGE, page);
         }

@@ -65,6 +65,8 @@ class ManualExamplesTest {
                 org.springframework.transaction.support.TransactionTemplate transactions;
                 java.sql.Connection connection;
                 Map<String, Throwable> index(java.util.List<ReceivedMessage> batch) { return Map.of(); }
+                void insertAll(java.util.List<ReceivedMessage> batch) {}
+                void notifyCarrier(ReceivedMessage message) {}
                 void charge(ReceivedMessage message) {}
                 void charge(ReceivedMessage message, java.sql.Connection transaction) {}
             """;

@@ -4,7 +4,7 @@ import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the JVM alive, which neither virtual threads nor the engines' daemon threads do. Not thread-safe. */
-final class KeepAlive {
+final class JvmKeepAlive {
 
     private @Nullable CountDownLatch released;
 
