@@ -28,7 +28,7 @@ import org.springframework.core.annotation.AliasFor;
  * </ul>
  *
  * <p>A body may be wrapped in {@code Optional} and {@code Message}. Without a type ({@code Object}, {@code ?}) it is
- * {@code byte[]}.
+ * {@code byte[]}. A tombstone, which is a message with a null body, arrives as {@code null} or an empty {@code Optional}.
  *
  * <p>A returned {@code Future}, {@code CompletionStage}, {@code Mono} or {@code Flux}, and a Kotlin suspend function,
  * are awaited before the message is acknowledged. A returned value is the response to {@link TernTemplate#request}.

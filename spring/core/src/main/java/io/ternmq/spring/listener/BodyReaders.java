@@ -4,6 +4,7 @@ import io.ternmq.BodyConversionException;
 import io.ternmq.ReceivedMessage;
 import java.lang.reflect.Type;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -26,7 +27,7 @@ import org.springframework.validation.annotation.ValidationAnnotationUtils;
 /**
  * Builds the functions that convert a received message to a listener's body parameter or batch element. The body is
  * converted and validated in the same way for {@code T}, {@code Optional<T>}, {@code Message<T>} and any nesting of
- * these. Thread-safe.
+ * these. A tombstone, which has a null body, gives null for every {@code T}. Thread-safe.
  */
 final class BodyReaders {
 
@@ -42,21 +43,42 @@ final class BodyReaders {
     }
 
     /** @param type the parameter's type or its element type, from {@link ListenerTypes#concrete} */
-    Function<ReceivedMessage, Object> of(MethodParameter parameter, ResolvableType type) {
+    Function<ReceivedMessage, @Nullable Object> of(MethodParameter parameter, ResolvableType type) {
         Class<?> raw = type.toClass();
         if (raw == ReceivedMessage.class) {
             return message -> message;
         }
         if (raw == Message.class || raw == GenericMessage.class) {
-            Function<ReceivedMessage, Object> payload = of(parameter, type.getGeneric(0));
-            return message -> new GenericMessage<>(payload.apply(message), ListenerHeaders.of(message));
+            Function<ReceivedMessage, @Nullable Object> payload = of(parameter, type.getGeneric(0));
+            return message -> {
+                Object body = payload.apply(message);
+                return body == null
+                        ? new Tombstone(ListenerHeaders.of(message))
+                        : new GenericMessage<>(body, ListenerHeaders.of(message));
+            };
         }
         if (raw == Optional.class) {
-            Function<ReceivedMessage, Object> value = of(parameter, type.getGeneric(0));
-            return message -> message.body().length == 0 ? Optional.empty() : Optional.of(value.apply(message));
+            Function<ReceivedMessage, @Nullable Object> value = of(parameter, type.getGeneric(0));
+            return message -> message.body().length == 0 ? Optional.empty() : Optional.ofNullable(value.apply(message));
         }
         MethodParameter target = new BodyParameter(parameter, type);
-        return validated(parameter, message -> convert(message, target));
+        Function<ReceivedMessage, Object> body = validated(parameter, message -> convert(message, target));
+        return message -> message.isBodyNull() ? null : body.apply(message);
+    }
+
+    /** Spring's own messages cannot have a null payload. */
+    private static final class Tombstone extends GenericMessage<Object> {
+        private static final long serialVersionUID = 1;
+
+        Tombstone(Map<String, Object> headers) {
+            super("null", headers);
+        }
+
+        @Override
+        @SuppressWarnings("NullAway")
+        public Object getPayload() {
+            return null;
+        }
     }
 
     private Object convert(ReceivedMessage message, MethodParameter target) {

@@ -1,5 +1,6 @@
 package io.ternmq.spring.listener;
 
+import io.ternmq.BodyConversionException;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.spring.Acknowledgement;
 import java.lang.annotation.Annotation;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.DefaultParameterNameDiscoverer;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedMethod;
@@ -26,7 +28,7 @@ final class ListenerArguments {
 
     private final List<Argument> arguments = new ArrayList<>();
     private final int parameterCount;
-    private @Nullable Function<ReceivedMessage, Object> batchElement;
+    private @Nullable Function<ReceivedMessage, @Nullable Object> batchElement;
     private boolean acknowledges;
     private boolean hasBody;
 
@@ -101,10 +103,19 @@ final class ListenerArguments {
         }
         boolean isNullable =
                 (hasDefault || (payload != null && !payload.required())) && type.toClass() != Optional.class;
-        Function<ReceivedMessage, Object> reader = bodies.of(parameter, type);
+        Function<ReceivedMessage, @Nullable Object> reader = bodies.of(parameter, type);
+        boolean rejectsNull = parameter.getParameterType().isPrimitive()
+                || (KotlinDetector.isKotlinReflectPresent()
+                        && KotlinDetector.isKotlinType(parameter.getDeclaringClass())
+                        && !parameter.isOptional());
         return (input, acknowledgement) -> {
             ReceivedMessage message = (ReceivedMessage) input;
-            return isNullable && message.body().length == 0 ? null : reader.apply(message);
+            Object body = isNullable && message.body().length == 0 ? null : reader.apply(message);
+            if (body == null && rejectsNull && !hasDefault) {
+                throw new BodyConversionException("a tombstone for a parameter of type " + type
+                        + " (expected: a type that can be null, or an Optional)");
+            }
+            return body;
         };
     }
 
@@ -112,6 +123,7 @@ final class ListenerArguments {
         return acknowledges;
     }
 
+    @Nullable
     Object batchElement(ReceivedMessage message) {
         return Objects.requireNonNull(batchElement, "batch").apply(message);
     }

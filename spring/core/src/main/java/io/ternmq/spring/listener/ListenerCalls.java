@@ -64,7 +64,7 @@ final class ListenerCalls {
             List<ReceivedMessage> messages, boolean isOrdered, boolean isByKey, Map<String, Throwable> failures)
             throws Exception {
         List<ReceivedMessage> remaining = new ArrayList<>(messages.size());
-        List<Object> elements = new ArrayList<>(messages.size());
+        List<@Nullable Object> elements = new ArrayList<>(messages.size());
         Set<String> stoppedKeys = new HashSet<>();
         for (ReceivedMessage message : messages) {
             Optional<String> key = isByKey ? message.orderingGroup() : Optional.empty();

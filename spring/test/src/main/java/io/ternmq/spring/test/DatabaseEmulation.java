@@ -21,12 +21,12 @@ final class DatabaseEmulation implements InvocationHandler {
     }
 
     /** @param memory not used yet */
-    static TernMQ of(TernMQ memory) {
-        return observingHandleOnce(EngineMQ.withOutbox(memory, (target, user) -> new EmulatedOutbox(target)));
+    static TernMQ withOutbox(TernMQ memory) {
+        return EngineMQ.withOutbox(memory, (target, user) -> new EmulatedOutbox(target));
     }
 
     /** Nothing but its caller sees the commit of {@code handleOnce}. */
-    private static TernMQ observingHandleOnce(TernMQ queue) {
+    static TernMQ observingHandleOnce(TernMQ queue) {
         return (TernMQ) Proxy.newProxyInstance(
                 TernMQ.class.getClassLoader(), new Class<?>[] {TernMQ.class}, new DatabaseEmulation(queue));
     }

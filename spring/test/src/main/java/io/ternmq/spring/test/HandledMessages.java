@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -22,9 +21,6 @@ public final class HandledMessages implements ConsumeInterceptor {
 
     private final Map<String, BlockingQueue<ReceivedMessage>> handled = new ConcurrentHashMap<>();
     private final Map<String, BlockingQueue<Throwable>> failures = new ConcurrentHashMap<>();
-
-    /** Each running listener holds one permit. */
-    private final Semaphore idle = new Semaphore(Integer.MAX_VALUE);
 
     /** The current test's number, so that a call that outlasts its test is not reported to the next test. */
     private final AtomicInteger test = new AtomicInteger();
@@ -91,24 +87,9 @@ public final class HandledMessages implements ConsumeInterceptor {
         failures.clear();
     }
 
-    /** Returns false if a listener is still running after the timeout. */
-    boolean awaitIdle(Duration timeout) {
-        try {
-            if (!idle.tryAcquire(Integer.MAX_VALUE, timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                return false;
-            }
-            idle.release(Integer.MAX_VALUE);
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
-    }
-
     @Override
     public void around(String group, List<ReceivedMessage> messages, Next next) throws Exception {
         int startedIn = test.get();
-        idle.acquire();
         try {
             next.proceed();
             if (startedIn == test.get()) {
@@ -117,8 +98,6 @@ public final class HandledMessages implements ConsumeInterceptor {
         } catch (Exception | Error e) {
             var _ = startedIn == test.get() && of(failures, group).offer(e);
             throw e;
-        } finally {
-            idle.release();
         }
     }
 }

@@ -35,7 +35,8 @@ import org.springframework.test.context.TestPropertySource;
  * }
  * }</pre>
  *
- * <p>After each test, its delayed messages, retries and backlog are discarded. With a database or an outbox,
+ * <p>After each test, its messages, delayed messages, jobs, retries, dead letters, prepared messages and schedules are
+ * discarded. With a database or an outbox,
  * {@code joining} and {@code once} work within Spring transactions, and features that the database engine lacks are
  * rejected. Test slices such as {@code @DataJpaTest} get the queue and the template too.
  */

@@ -13,13 +13,17 @@ final class TestIsolation implements BeforeEachCallback, AfterEachCallback {
     private static final ExtensionContext.Namespace STORE = ExtensionContext.Namespace.create(TestIsolation.class);
 
     /** Wraps the application context for JUnit's store. JUnit would close the context if it were stored directly. */
-    private record Started(ApplicationContext context) {}
+    private record Started(ApplicationContext context, Runnable end) {}
 
     @Override
     public void beforeEach(ExtensionContext test) {
         ApplicationContext application = SpringExtension.getApplicationContext(test);
-        test.getStore(STORE).put(Started.class, new Started(application));
-        application.getBean(TestQueues.class).beginTest();
+        test.getStore(STORE)
+                .put(
+                        Started.class,
+                        new Started(
+                                application,
+                                application.getBean(TestQueues.class).beginTest()));
         application.getBean(HandledMessages.class).clear();
     }
 
@@ -32,7 +36,7 @@ final class TestIsolation implements BeforeEachCallback, AfterEachCallback {
         if (test.getStore(STORE).get(Started.class) instanceof Started started
                 && started.context() instanceof ConfigurableApplicationContext application
                 && application.isActive()) {
-            application.getBean(TestQueues.class).endTest(application.getBean(HandledMessages.class));
+            started.end().run();
         }
     }
 }

@@ -1,23 +1,20 @@
 package io.ternmq.spring.test;
 
-import io.ternmq.Admin;
-import io.ternmq.Message;
-import io.ternmq.SendInterceptor;
-import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
 import io.ternmq.junit.TestClock;
+import io.ternmq.runtime.EngineMQ;
 import io.ternmq.spring.boot.ConnectionProperties;
 import io.ternmq.spring.boot.QueueLocation;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -25,8 +22,8 @@ import org.springframework.beans.factory.BeanFactory;
 /** Opens an in-memory queue for each connection, and discards leftovers after each test. Thread-safe. */
 final class TestQueues implements QueueLocation {
 
-    /** How long the end of a test waits for running listeners, which may be blocked forever. */
-    private static final Duration LISTENER_TIMEOUT = Duration.ofSeconds(2);
+    /** The end of a test waits so many milliseconds for running listeners, which may be blocked forever. */
+    private static final int LISTENER_POLLS_MAX = 2_000;
 
     /**
      * Discarding is repeated up to this many times, because listeners that are still running may send more messages.
@@ -36,7 +33,6 @@ final class TestQueues implements QueueLocation {
     private final BeanFactory beans;
     private final CompositeTestClock clocks;
     private final Map<String, TestQueue> queues = new ConcurrentHashMap<>();
-    private volatile boolean isTestRunning;
 
     TestQueues(BeanFactory beans, CompositeTestClock clocks) {
         this.beans = beans;
@@ -53,7 +49,7 @@ final class TestQueues implements QueueLocation {
         TestQueue queue = new TestQueue();
         queues.put(connection, queue);
         clocks.add(queue.clock);
-        TernMQBuilder builder = TernMQ.at("mem:").using(queue.clock).intercept(queue);
+        TernMQBuilder builder = TernMQ.at("mem:").using(queue.clock);
         queue.isDatabase = address.startsWith("jdbc:");
         return new Located(builder, address.equals("jdbc:") ? Optional.of(dataSource(properties)) : Optional.empty());
     }
@@ -72,76 +68,58 @@ final class TestQueues implements QueueLocation {
     @Override
     public TernMQ opened(String connection, TernMQ memory) {
         TestQueue queue = Objects.requireNonNull(queues.get(connection));
-        TernMQ opened = queue.isDatabase ? DatabaseEmulation.of(memory) : memory;
+        TernMQ opened = queue.isDatabase ? DatabaseEmulation.withOutbox(memory) : memory;
         queue.memory = opened;
-        return opened;
+        return queue.isDatabase ? DatabaseEmulation.observingHandleOnce(opened) : opened;
     }
 
-    void beginTest() {
-        isTestRunning = true;
-    }
-
-    void endTest(HandledMessages handled) {
-        for (int round = 0; round < DISCARD_ROUNDS_MAX; round++) {
-            boolean wasEmpty = true;
-            for (TestQueue queue : queues.values()) {
-                wasEmpty &= queue.discardPending() == 0;
+    /** Returns the action that ends the test. */
+    Runnable beginTest() {
+        Map<TestQueue, Leftovers> known = new HashMap<>();
+        queues.values().forEach(queue -> {
+            TernMQ memory = queue.memory;
+            if (memory != null) {
+                known.put(queue, Leftovers.fromNowOn(memory, queue.clock));
             }
-            if (!handled.awaitIdle(LISTENER_TIMEOUT) || wasEmpty) {
+        });
+        return () -> endTest(known);
+    }
+
+    private void endTest(Map<TestQueue, Leftovers> known) {
+        List<Leftovers> all = new ArrayList<>();
+        queues.values().forEach(queue -> {
+            TernMQ memory = queue.memory;
+            if (memory != null) { // it may have been opened during the test
+                all.add(known.getOrDefault(queue, Leftovers.all(memory, queue.clock)));
+            }
+        });
+        for (int round = 0; round < DISCARD_ROUNDS_MAX; round++) {
+            boolean wasBusy = flushListeners(all);
+            long count = all.stream().mapToLong(Leftovers::discard).sum();
+            if (!awaitListeners(all) || (count == 0 && !wasBusy)) {
                 break;
             }
         }
-        isTestRunning = false;
     }
 
-    private final class TestQueue implements SendInterceptor {
+    /** Returns whether a listener has unfinished messages. */
+    private static boolean flushListeners(List<Leftovers> all) {
+        return all.stream().map(each -> EngineMQ.flushConsumers(each.queue())).reduce(false, Boolean::logicalOr);
+    }
 
+    private static boolean awaitListeners(List<Leftovers> all) {
+        for (int polls = 0; flushListeners(all); polls++) {
+            if (polls == LISTENER_POLLS_MAX) {
+                return false;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1)); // consumers do not report when they are idle
+        }
+        return true;
+    }
+
+    private static final class TestQueue {
         private final TestClock clock = TestClock.standing();
-
-        /** The delayed messages of the running test. Those sent at application startup are kept. */
-        private final Queue<SendReceipt> delayed = new ConcurrentLinkedQueue<>();
-
         private boolean isDatabase;
         private volatile @Nullable TernMQ memory;
-
-        @Override
-        public void afterSend(Message message, @Nullable SendReceipt receipt, @Nullable Throwable failure) {
-            if (isTestRunning && receipt != null && receipt.recallHandle().isPresent()) {
-                delayed.add(receipt);
-            }
-        }
-
-        /**
-         * Cancels delayed messages, and moves every group past its backlog and retries. Returns the number of messages
-         * discarded.
-         */
-        long discardPending() {
-            TernMQ queue = memory;
-            if (queue == null) {
-                return 0;
-            }
-            long count = 0;
-            for (SendReceipt receipt = delayed.poll(); receipt != null; receipt = delayed.poll()) {
-                var _ = queue.recall(receipt);
-                count++;
-            }
-            Admin admin = queue.admin();
-            List<String> groups = admin.groups();
-            List<String> topics = new ArrayList<>(admin.topics());
-            groups.stream()
-                    .map(admin::deadLetterTopic)
-                    .filter(topic -> admin.topic(topic).isPresent())
-                    .forEach(topics::add);
-            for (String group : groups) {
-                for (String topic : topics) {
-                    long lag = admin.lag(group, topic).messages();
-                    if (lag > 0) {
-                        admin.reset(group, topic, clock.now().plusMillis(1));
-                        count += lag;
-                    }
-                }
-            }
-            return count;
-        }
     }
 }

@@ -78,7 +78,7 @@ class ListenerSignatureTest {
 
     @SpringBootConfiguration
     @ImportAutoConfiguration({TernMQAutoConfiguration.class, JsonAutoConfiguration.class})
-    @Import({OrderShapes.class, Results.class, Batches.class, LocalValidatorFactoryBean.class})
+    @Import({OrderShapes.class, Results.class, Batches.class, Tombstones.class, LocalValidatorFactoryBean.class})
     static class Application {
 
         @Bean
@@ -205,6 +205,58 @@ class ListenerSignatureTest {
         }
     }
 
+    static class Tombstones {
+
+        private static void add(String topic, Object body) {
+            received(topic).add(Optional.ofNullable(body));
+        }
+
+        @TernListener("null-bytes")
+        void bytes(byte[] body) {
+            add("null-bytes", body);
+        }
+
+        @TernListener("null-text")
+        void text(String body) {
+            add("null-text", body);
+        }
+
+        @TernListener("null-number")
+        void number(Long body) {
+            add("null-number", body);
+        }
+
+        @TernListener("null-json")
+        void json(@Valid Order body) {
+            add("null-json", body);
+        }
+
+        @TernListener("null-optional")
+        void optional(Optional<Order> body) {
+            add("null-optional", body.orElse(null));
+        }
+
+        @TernListener("null-message")
+        void message(Message<Order> message) {
+            add("null-message", message.getPayload());
+        }
+
+        @TernListener(topics = "null-batch", batch = "5")
+        void batch(List<Order> bodies) {
+            bodies.forEach(body -> add("null-batch", body));
+        }
+
+        @TernListener("null-primitive")
+        void primitive(long body) {
+            add("null-primitive", body);
+        }
+
+        @TernDeadLetterHandler
+        void dead(ReceivedMessage message) {
+            received("dead tombstone").add(message.topic());
+        }
+    }
+
     static class Batches {
 
         @TernListener(id = "acknowledged", topics = "acknowledged", batch = "5", autoStartup = "false")
@@ -226,6 +278,21 @@ class ListenerSignatureTest {
 
     private long lag(String topic) {
         return messages.queue().admin().lag("signatures", topic).messages();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bytes", "text", "number", "json", "optional", "message", "batch"})
+    void aTombstoneArrivesAsNull(String type) throws InterruptedException {
+        messages.queue().send(io.ternmq.Message.to("null-" + type).key("gone").nullBody());
+
+        assertThat(next("null-" + type)).isEqualTo(Optional.empty());
+    }
+
+    @Test
+    void aTombstoneForAPrimitiveIsADeadLetter() throws InterruptedException {
+        messages.queue().send(io.ternmq.Message.to("null-primitive").key("gone").nullBody());
+
+        assertThat(next("dead tombstone")).isEqualTo("null-primitive");
     }
 
     static Stream<Arguments> shapes() {
