@@ -901,5 +901,12 @@
         <fuzz.hooks>true</fuzz.hooks>
       </properties>
     </profile>
+    <profile>
+      <!-- Only QuarkusExampleTest builds it, in the soak, because Quarkus is a large download. -->
+      <id>quarkus</id>
+      <modules>
+        <module>examples/quarkus</module>
+      </modules>
+    </profile>
   </profiles>
 </project>

@@ -60,6 +60,13 @@
       <version>3.6.0</version>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <!-- For JtaTransactions, where the application has it. -->
+      <groupId>jakarta.transaction</groupId>
+      <artifactId>jakarta.transaction-api</artifactId>
+      <version>2.0.1</version>
+      <optional>true</optional>
+    </dependency>
 
     <dependency>
       <groupId>org.postgresql</groupId>

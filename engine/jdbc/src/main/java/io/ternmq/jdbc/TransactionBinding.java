@@ -34,6 +34,11 @@ final class TransactionBinding {
             if (resource instanceof DataSource source) {
                 return with(source, action);
             }
+            if (resource instanceof JtaDataSource(DataSource pool)) {
+                try (Connection enlisted = pool.getConnection()) {
+                    return action.apply(checked(enlisted));
+                }
+            }
             if (HAS_MYBATIS && MyBatisSessions.isSession(resource)) {
                 return action.apply(checked(MyBatisSessions.connectionForWriting(resource)));
             }

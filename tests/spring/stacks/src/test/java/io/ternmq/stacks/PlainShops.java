@@ -7,6 +7,7 @@ import io.agroal.narayana.NarayanaTransactionIntegration;
 import io.ternmq.Message;
 import io.ternmq.TernMQ;
 import io.ternmq.TransactionalWork;
+import io.ternmq.jdbc.JtaTransactions;
 import io.ternmq.jdbc.sql.SqlFailures;
 import jakarta.transaction.TransactionManager;
 import java.sql.Connection;
@@ -71,13 +72,14 @@ final class PlainShops {
     /** The transaction manager and the pool of Quarkus. */
     static Shop narayanaWithAgroal(Shop.Setup setup) throws SQLException {
         TransactionManager manager = com.arjuna.ats.jta.TransactionManager.transactionManager();
+        var registry = new TransactionSynchronizationRegistryImple();
         DataSource pool = setup.owned(AgroalDataSource.from(new AgroalDataSourceConfigurationSupplier()
                 .connectionPoolConfiguration(pooling -> pooling.maxSize(10)
                         .exceptionSorter(SqlFailures::endsConnection)
-                        .transactionIntegration(new NarayanaTransactionIntegration(
-                                manager, new TransactionSynchronizationRegistryImple()))
+                        .transactionIntegration(new NarayanaTransactionIntegration(manager, registry))
                         .connectionFactoryConfiguration(factory -> factory.jdbcUrl(setup.url())))));
-        TernMQ mq = setup.open(pool);
+        TernMQ queue = setup.open(pool);
+        TernMQ mq = queue.following(JtaTransactions.joining(registry, pool));
         setup.consume(
                 mq,
                 order -> inJta(manager, pool, connection -> {
@@ -85,13 +87,13 @@ final class PlainShops {
                         Faults.mayThrow();
                         insert(connection, "shipment", order.text());
                         Faults.mayThrow();
-                        mq.joining(connection).send(Message.to(setup.shipped()).body(order.text()));
+                        mq.send(Message.to(setup.shipped()).body(order.text()));
                         Faults.mayThrow();
                     }
                 }));
         return order -> inJta(manager, pool, connection -> {
             insert(connection, "placed", order);
-            mq.joining(connection).send(Message.to(setup.orders()).body(order));
+            mq.send(Message.to(setup.orders()).body(order));
         });
     }
 
