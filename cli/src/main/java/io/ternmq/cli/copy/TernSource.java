@@ -69,9 +69,7 @@ final class TernSource implements CopySource {
     }
 
     private static SourceGroup group(ServerAdmin admin, GroupView group) {
-        GroupAdmin.Backoff delays = admin.capabilities().contains(Capability.SETTINGS)
-                ? admin.groups().settings(group.name()).retryDelays()
-                : null;
+        GroupAdmin.Backoff delays = admin.groups().settings(group.name()).retryDelays();
         return new SourceGroup(
                 group.name(),
                 new GroupAdmin.Change(

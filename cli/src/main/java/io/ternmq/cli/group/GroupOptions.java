@@ -106,7 +106,6 @@ final class GroupOptions {
         server.requireServerFor("--byte-rate", byteRate);
         server.requireServerFor("--client-byte-rate", clientByteRate);
         server.requireServerFor("--broadcast", broadcast);
-        server.requireServerFor("--retry-delays", retryDelays);
         Map<String, String> limits = new TreeMap<>();
         putLimit(limits, MESSAGES, rate == null ? null : Ranges.check("--rate", rate, 0, RATE_MAX));
         putLimit(

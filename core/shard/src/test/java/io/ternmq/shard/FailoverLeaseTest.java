@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
+import io.ternmq.protocol.receive.RetryPolicy;
 import io.ternmq.shard.Consuming.Held;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.RetryPolicy;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.receive.RetryPolicy;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.command.InternalCommand;
 import io.ternmq.shard.command.StateCommands;

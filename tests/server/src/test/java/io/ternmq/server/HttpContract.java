@@ -13,6 +13,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -133,7 +134,9 @@ final class HttpContract {
                         dynamicTest("an action keeps to its plan", this::plans),
                         dynamicTest("definitions are previewed and applied once", this::appliedDefinitions),
                         dynamicTest("any group gets one key's messages in order", () -> inOrder("keyed-steps", "{}")),
-                        dynamicTest("a lease ends by extension, expiry or a nack", this::leases),
+                        dynamicTest("a lease outlasts an extension, and ends by expiry or a nack", this::leases),
+                        dynamicTest("one request takes a thousand messages, and one settles them", this::bulk),
+                        dynamicTest("a group's own retry delays apply", this::groupDelays),
                         dynamicTest("a failed message waits for its group's delay, or the worker's", this::retryDelays),
                         dynamicTest("dead letters are counted, listed and resolved by one filter", this::triage),
                         dynamicTest("a duplicate's receipt says so", this::duplicates),
@@ -602,15 +605,19 @@ final class HttpContract {
                 .isEqualTo(404);
         api.text("POST", "topics/leased/messages", "{\"body\":\"\"}");
         String first = "leases/" + take("leased").at("/0/lease").asText();
+        api.text("POST", first + "/extend?lease=1h", "");
+        api.text("POST", first + "/extend?lease=2h", "");
         String extended = "leases/"
                 + api.json("POST", first + "/extend?lease=100ms", "")
                         .get("lease")
                         .asText();
-        assertThat(api.send("POST", first + "/give-back", "").statusCode()).isEqualTo(409);
 
         JsonNode second = take("leased").get(0);
         assertThat(second.get("attempt").asInt()).isEqualTo(2);
+        api.text("POST", "leases/" + second.get("lease").asText() + "/extend?lease=1h", "");
         assertThat(api.send("POST", extended + "/acknowledge", "").statusCode()).isEqualTo(409);
+        assertThat(api.send("POST", first + "/extend?lease=1h", "").statusCode())
+                .isEqualTo(409);
         api.text("POST", "leases/" + second.get("lease").asText() + "/give-back?delay=0s", "");
 
         JsonNode third = take("leased").get(0);
@@ -621,6 +628,70 @@ final class HttpContract {
         api.text("POST", "leases/" + third.get("lease").asText() + "/acknowledge", "");
         assertThat(api.send("POST", "leases/nonsense/acknowledge", "").statusCode())
                 .isEqualTo(400);
+    }
+
+    private void bulk() throws Exception {
+        topic("bulk", 1);
+        api.text(
+                "POST",
+                "topics/bulk/messages/batch?by-key=false",
+                "{\"messages\":[" + String.join(",", Collections.nCopies(1_000, "{\"body\":\"m\"}")) + "]}");
+        List<String> leases = new ArrayList<>();
+        int largest = 0;
+        while (leases.size() < 1_000) {
+            JsonNode taken = api.json("POST", "groups/bulk/take?topic=bulk&count=1000&wait=20s&lease=1h", "");
+            assertThat(taken.get("items")).isNotEmpty();
+            largest = Math.max(largest, taken.get("items").size());
+            leases.addAll(taken.findValuesAsText("lease"));
+        }
+        assertThat(largest).isGreaterThan(32);
+        List<String> items =
+                new ArrayList<>(leases.stream().map(lease -> item(lease, "")).toList());
+        items.set(0, item(leases.get(0), ",'action':'give-back','delay':'0s'"));
+        items.set(1, item(leases.get(1), ",'action':'dead-letter','reason':'spam'"));
+        items.set(2, item(leases.get(2), ",'action':'extend','duration':'2h'"));
+        items.set(3, item("nonsense", ""));
+
+        JsonNode result = settle(items);
+
+        assertThat(result.get("settled").asInt()).isEqualTo(999);
+        assertThat(result.get("failed").findValuesAsText("lease")).containsExactly("nonsense");
+        assertThat(deadLetters("bulk", 1).get(0).get("reason").asText()).endsWith(": spam");
+        String again = take("bulk").at("/0/lease").asText();
+        JsonNode rest = settle(Stream.of(leases.get(0), leases.get(2), leases.get(3), again)
+                .map(lease -> item(lease, ""))
+                .toList());
+        assertThat(rest.get("failed").findValuesAsText("lease")).isSubsetOf(leases.get(0));
+        await().atMost(PATIENCE)
+                .until(() -> api.get("groups/bulk").get("lagMessages").asInt() == 0);
+        for (String invalid : List.of(",'action':'ack'", ",'reason':'failed'", ",'action':'extend','duration':'x'")) {
+            assertThat(api.send("POST", "leases/settle", "{\"items\":[" + item(again, invalid) + "]}")
+                            .statusCode())
+                    .isEqualTo(400);
+        }
+    }
+
+    private static String item(String lease, String fields) {
+        return ("{'lease':'" + lease + "'" + fields + "}").replace('\'', '"');
+    }
+
+    private JsonNode settle(List<String> items) throws Exception {
+        return api.json("POST", "leases/settle", "{\"items\":[" + String.join(",", items) + "]}");
+    }
+
+    /** The classic delays would make the three retries take longer than a take waits. */
+    private void groupDelays() throws Exception {
+        topic("hasty", 1);
+        assertThat(api.json("PUT", "groups/hasty", "{\"retryDelays\":[\"1ms\",\"2ms\"]}")
+                        .get("retryDelays")
+                        .toString())
+                .isEqualTo("[\"PT0.001S\",\"PT0.002S\"]");
+        api.text("POST", "topics/hasty/messages", "{\"body\":\"m\"}");
+        for (int retry = 0; retry < 3; retry++) {
+            api.text("POST", lease("hasty") + "/give-back", "");
+        }
+
+        assertThat(take("hasty").at("/0/attempt").asInt()).isEqualTo(4);
     }
 
     private boolean has(String capability) throws Exception {

@@ -82,9 +82,7 @@ class StoreServerTest {
                 + b.json("POST", lease(taken, 0) + "/extend?lease=2h", "")
                         .get("lease")
                         .asText();
-        assertThat(a.send("POST", lease(taken, 0) + "/give-back", "").statusCode())
-                .isEqualTo(409);
-        b.text("POST", good + "/acknowledge", "");
+        a.text("POST", lease(taken, 0) + "/acknowledge", "");
         assertThat(a.send("POST", good + "/give-back", "").statusCode()).isEqualTo(409);
         b.text("POST", lease(taken, 1) + "/give-back?delay=0s", "");
 

@@ -154,7 +154,7 @@ function lagCard(group, topic, topics, history, members) {
 function settings(group) {
   const delivery = isKafkaOnly(group) ? [] : [
     [t('Maximum retries'), t('{n}, unless the consumer sets its own', { n: group.retriesMax })],
-    ...(has('settings') ? [[t('Retry delays'), group.retryDelays.slice(0, group.retriesMax).map(delayText).join(', ') + (group.retriesMax > group.retryDelays.length ? ' …' : '')]] : []),
+    [t('Retry delays'), group.retryDelays.slice(0, group.retriesMax).map(delayText).join(', ') + (group.retriesMax > group.retryDelays.length ? ' …' : '')],
     [t('Ordered consumption'), group.ordered ? t('yes') : t('if the consumer asks for it')],
     [t('Broadcast'), group.broadcastEnabled ? t('allowed') : t('not allowed')],
   ];

@@ -80,7 +80,7 @@ function create() {
 export function policyFields(group) {
   return [
     { name: 'retriesMax', type: 'number', min: 0, label: t('Maximum retries'), value: group.retriesMax, hint: t('A message becomes a dead letter after this many retries.') },
-    { name: 'retryDelays', needs: 'settings', label: t('Retry delays'), value: '', needsUnit: true, placeholder: group.retryDelays.length ? group.retryDelays.map((iso) => iso.slice(2).toLowerCase()).join(' ') : '10s 1m 10m', hint: t('For example 10s 1m 10m. The last delay repeats. Leave empty to keep the current delays.') },
+    { name: 'retryDelays', label: t('Retry delays'), value: '', needsUnit: true, placeholder: group.retryDelays.length ? group.retryDelays.map((iso) => iso.slice(2).toLowerCase()).join(' ') : '10s 1m 10m', hint: t('For example 10s 1m 10m. The last delay repeats. Leave empty to keep the current delays.') },
   ];
 }
 

@@ -9,6 +9,7 @@ import io.ternmq.engine.Futures;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
+import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.messaging.HttpMessaging;
 import io.ternmq.jdbc.JdbcEngine;
 import io.ternmq.jdbc.consume.DetachedLeases;
@@ -31,10 +32,15 @@ import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles HTTP sends, receives and acknowledgements for a queue in a database. A message received through one server
@@ -253,6 +259,38 @@ final class DatabaseMessaging implements HttpMessaging, AutoCloseable {
             settled = end(lease, settlement).thenApply(ended -> new Settled(LeaseStatus.DONE, "", 0));
         }
         EngineFailures.respond(settled.exceptionally(DatabaseMessaging::tooLate), caller, callback);
+    }
+
+    @Override
+    public void acknowledgeTogether(Caller caller, List<String> all, int shard, Consumer<BitSet> callback) {
+        Map<DetachedLeases.Id, Integer> indexes = new HashMap<>();
+        for (int i = 0; i < all.size(); i++) {
+            DetachedLeases.Id lease = permitted(caller, all.get(i));
+            if (lease != null) {
+                indexes.put(lease, i);
+            }
+        }
+        BitSet acknowledged = new BitSet();
+        EngineFailures.respond(
+                leases.ackTogether(List.copyOf(indexes.keySet())),
+                caller,
+                Callback.of(
+                        done -> {
+                            done.stream().map(indexes::get).forEach(acknowledged::set);
+                            callback.accept(acknowledged);
+                        },
+                        _ -> callback.accept(acknowledged)));
+    }
+
+    /** Returns null for a lease that {@link #settle} rejects. */
+    private DetachedLeases.@Nullable Id permitted(Caller caller, String text) {
+        try {
+            DetachedLeases.Id lease = texts.parse(text);
+            caller.principal().requireReceive(lease.topic(), lease.group());
+            return lease;
+        } catch (ProblemException | RejectedException e) {
+            return null;
+        }
     }
 
     private CompletableFuture<DetachedLeases.Id> end(DetachedLeases.Id lease, Settlement settlement) {

@@ -24,11 +24,11 @@ import io.ternmq.protocol.member.GroupState;
 import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.partition.PartitionMap;
+import io.ternmq.protocol.receive.RetryPolicy;
 import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.catalog.Deletion;
 import io.ternmq.shard.catalog.GroupConfig;
 import io.ternmq.shard.catalog.GroupRates;
-import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.catalog.Topic;
 import io.ternmq.shard.catalog.TopicTemplate;
 import io.ternmq.shard.claim.QueueClaim;
@@ -190,12 +190,6 @@ public final class Groups implements GroupAdmin {
     }
 
     public static Settings settings(GroupConfig group) {
-        Backoff backoff = Backoff.CLASSIC;
-        if (group.retryPolicy() instanceof RetryPolicy.Custom custom) {
-            backoff = new Backoff(custom.delaysMs(), 0, 0, 0);
-        } else if (group.retryPolicy() instanceof RetryPolicy.Exponential growing) {
-            backoff = new Backoff(null, growing.initialMs(), growing.maxMs(), growing.multiplier());
-        }
         return new Settings(
                 group.name(),
                 group.consumeEnabled(),
@@ -205,7 +199,7 @@ public final class Groups implements GroupAdmin {
                 group.retryMax(),
                 group.notifyMembers(),
                 group.attributes(),
-                backoff);
+                RetryPolicy.toBackoff(group.retryPolicy()));
     }
 
     @Override
@@ -223,17 +217,7 @@ public final class Groups implements GroupAdmin {
                 group.retriesMax(),
                 group.notifyMembers(),
                 group.attributes(),
-                policy(group.retryDelays()));
-    }
-
-    /** Throws {@link IllegalArgumentException} if the backoff is invalid. */
-    public static RetryPolicy policy(Backoff backoff) {
-        if (backoff.delaysMs() != null) {
-            return new RetryPolicy.Custom(backoff.delaysMs());
-        }
-        return backoff.equals(Backoff.CLASSIC)
-                ? RetryPolicy.CLASSIC
-                : new RetryPolicy.Exponential(backoff.initialMs(), backoff.maxMs(), backoff.multiplier());
+                RetryPolicy.of(group.retryDelays()));
     }
 
     @Override
@@ -297,7 +281,7 @@ public final class Groups implements GroupAdmin {
                 Objects.requireNonNullElse(change.retriesMax(), base.retryMax()),
                 base.notifyMembers(),
                 attributes,
-                change.retryDelays() == null ? base.retryPolicy() : policy(change.retryDelays()));
+                change.retryDelays() == null ? base.retryPolicy() : RetryPolicy.of(change.retryDelays()));
     }
 
     /**
@@ -433,7 +417,7 @@ public final class Groups implements GroupAdmin {
                 group.broadcastEnabled(),
                 group.ordered(),
                 group.retryMax(),
-                delays(group),
+                RetryPolicy.texts(group.retryPolicy()),
                 GroupPause.shown(isPaused, group.attributes()),
                 List.copyOf(topics.values()),
                 kafkaGroup(group.name()));
@@ -506,12 +490,6 @@ public final class Groups implements GroupAdmin {
 
     private static String filter(TopicSubscription subscription) {
         return subscription.isByTag() ? subscription.expression() : "SQL: " + subscription.expression();
-    }
-
-    private static List<String> delays(GroupConfig group) {
-        return RetryPolicy.retryDelaysMs(group.retryPolicy()).stream()
-                .map(delayMs -> Duration.ofMillis(delayMs).toString())
-                .toList();
     }
 
     private long deadLetters(String group) {

@@ -68,7 +68,9 @@ public final class SettlementService {
 
     private Command command(LeaseHandle lease, Settlement settlement, Client client, Callback<ChangedLease> callback) {
         if (settlement instanceof Settlement.Extended extended) {
-            return leases.change(lease, extended.invisibleMs(), changed(client, callback));
+            return extended.keepsHandle()
+                    ? leases.extend(lease, extended.invisibleMs(), changed(client, callback))
+                    : leases.change(lease, extended.invisibleMs(), changed(client, callback));
         }
         if (settlement instanceof Settlement.Retried retried) {
             return leases.nack(lease, retried, changed(client, callback));

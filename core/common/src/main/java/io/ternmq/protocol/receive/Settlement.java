@@ -22,8 +22,15 @@ public sealed interface Settlement {
     /** @param failure a single line; may be empty */
     record DeadLettered(String failure) implements Settlement {}
 
-    /** @param invisibleMs the new duration from now; at least 1 */
-    record Extended(long invisibleMs) implements Settlement {}
+    /**
+     * @param invisibleMs the new duration from now; at least 1
+     * @param keepsHandle whether the lease's handle stays valid. Otherwise a new one replaces it, as in RocketMQ
+     */
+    record Extended(long invisibleMs, boolean keepsHandle) implements Settlement {
+        public Extended(long invisibleMs) {
+            this(invisibleMs, false);
+        }
+    }
 
     /**
      * Reports a failure, so that the message is redelivered.

@@ -12,7 +12,7 @@ public enum Profile {
     // per lease request; maximum count and bytes per read by offset; maximum wait in ms.
     REMOTING(Order.REQUEST, Tags.HASH, Start.REQUEST, 256, 256 << 10, 4_096, 512 << 10, 60_000),
     GRPC(Order.GROUP, Tags.EXACT, Start.LATEST, 256, 256 << 10, 256, 256 << 10, 60_000),
-    HTTP(Order.GROUP_OR_KEYS, Tags.EXACT, Start.EARLIEST, 32, 4 << 20, 0, 0, 60_000),
+    HTTP(Order.GROUP_OR_KEYS, Tags.EXACT, Start.EARLIEST, 1_000, 4 << 20, 0, 0, 60_000),
     MQTT(Order.GROUP, Tags.EXACT, Start.EARLIEST, 32, 1 << 20, 4_096, 512 << 10, 60_000),
     KAFKA(Order.GROUP, Tags.EXACT, Start.EARLIEST, 4_096, 1 << 20, 16_384, 4 << 20, 60_000),
     EMBEDDED(

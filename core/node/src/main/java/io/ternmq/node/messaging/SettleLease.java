@@ -26,11 +26,12 @@ record SettleLease(
     }
 
     /**
-     * Only an acknowledgement can be retried safely. Any other operation invalidates the lease handle, so a retry would
-     * fail as stale.
+     * Only these can be retried safely. Any other operation invalidates the lease handle, so a retry would fail as
+     * stale.
      */
     @Override
     public boolean isIdempotent() {
-        return settlement instanceof Settlement.Acknowledged;
+        return settlement instanceof Settlement.Acknowledged
+                || (settlement instanceof Settlement.Extended extended && extended.keepsHandle());
     }
 }

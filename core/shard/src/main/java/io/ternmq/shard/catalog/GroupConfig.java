@@ -2,6 +2,7 @@ package io.ternmq.shard.catalog;
 
 import io.ternmq.admin.common.GroupPause;
 import io.ternmq.protocol.naming.Names;
+import io.ternmq.protocol.receive.RetryPolicy;
 import java.util.Map;
 
 /**

@@ -170,6 +170,20 @@ public final class Leases {
         return StateCommand.write(outcome, d -> change(handle, invisibleMs, d));
     }
 
+    /** Like {@link #change}, but the handle stays valid, and its pop time is the result. */
+    public Command extend(LeaseHandle handle, long invisibleMs, Outcome<ChangedLease> outcome) {
+        return StateCommand.write(outcome, d -> {
+            long[] popTimeMs = {0};
+            LeaseStatus status = settle(handle, d, (queue, messageLease) -> {
+                messageLease.heartbeat(d.nowMs());
+                messageLease.extend(d.nowMs() + invisibleMs, deadlines);
+                queue.markDirty();
+                popTimeMs[0] = handle.popTimeMs();
+            });
+            return new ChangedLease(status, popTimeMs[0]);
+        });
+    }
+
     /**
      * Nacks a message for retry after a delay. With a long delay, the message moves to disk and returns through the
      * group's retry topic, and the handle becomes invalid. After its last attempt, the message is dead-lettered.

@@ -170,6 +170,11 @@ final class MessageLease extends WindowEntry<MessageLease> implements Deadlines.
         enter(State.DELAYED, newDeadlineMs, deadlines);
     }
 
+    /** Sets a new deadline. The handle stays valid. */
+    void extend(long newDeadlineMs, Deadlines deadlines) {
+        enter(State.DELAYED, newDeadlineMs, deadlines);
+    }
+
     /** Called when the deadline has passed. */
     void onDue() {
         hasExpired |= isWithConsumer;

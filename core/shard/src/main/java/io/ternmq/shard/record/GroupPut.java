@@ -1,7 +1,7 @@
 package io.ternmq.shard.record;
 
+import io.ternmq.protocol.receive.RetryPolicy;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.RetryPolicy;
 import java.util.ArrayList;
 import java.util.List;
 

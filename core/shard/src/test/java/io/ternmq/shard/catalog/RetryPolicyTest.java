@@ -3,6 +3,7 @@ package io.ternmq.shard.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.protocol.receive.RetryPolicy;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;

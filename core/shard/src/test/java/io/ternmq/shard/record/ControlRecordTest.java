@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ternmq.protocol.naming.SettingKey;
+import io.ternmq.protocol.receive.RetryPolicy;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.RetryPolicy;
 import io.ternmq.shard.catalog.TopicConfig;
 import java.util.List;
 import java.util.Map;

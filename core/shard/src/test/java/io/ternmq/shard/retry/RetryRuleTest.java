@@ -2,8 +2,8 @@ package io.ternmq.shard.retry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.protocol.receive.RetryPolicy;
 import io.ternmq.shard.catalog.GroupConfig;
-import io.ternmq.shard.catalog.RetryPolicy;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;

@@ -11,6 +11,7 @@ import io.ternmq.admin.common.FairAttributes;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.jdbc.topic.StoredAttributes;
+import io.ternmq.protocol.receive.RetryPolicy;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,7 +32,11 @@ record DatabaseDefinitions(AdminContext context, ServerAdmin admin) implements D
     @Override
     public List<GroupDefinition> groups() {
         return admin.groups().allSettings().stream()
-                .map(group -> DefinitionRules.definition(group, null))
+                .map(group -> DefinitionRules.definition(
+                        group,
+                        group.retryDelays().equals(GroupAdmin.Backoff.CLASSIC)
+                                ? null
+                                : RetryPolicy.retryDelaysMs(RetryPolicy.of(group.retryDelays()))))
                 .toList();
     }
 

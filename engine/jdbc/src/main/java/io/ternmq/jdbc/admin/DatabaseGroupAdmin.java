@@ -21,6 +21,7 @@ import io.ternmq.jdbc.topic.DiscardRows;
 import io.ternmq.jdbc.topic.Group;
 import io.ternmq.jdbc.topic.GroupUseRows;
 import io.ternmq.jdbc.topic.JdbcNames;
+import io.ternmq.protocol.receive.RetryPolicy;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,12 +36,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The consumer groups of a queue in a database. Each consumer has its own retry delays; a group stores none. */
+/** The consumer groups of a queue in a database. */
 record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
     private static final int RETRIES_MAX = 1_000_000;
 
     /** The stored attributes that the admin interface exposes as separate fields. */
-    private static final Set<String> FLAGS = Set.of(Group.PAUSED, Group.ORDERED);
+    private static final Set<String> FLAGS = Set.of(Group.PAUSED, Group.ORDERED, Group.RETRY_DELAYS);
 
     @Override
     public Page<GroupView> list(String text, Sort sort, Page.Request page) {
@@ -109,7 +110,7 @@ record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
                     settings.broadcastEnabled(),
                     settings.ordered(),
                     settings.retriesMax(),
-                    List.of(),
+                    RetryPolicy.texts(group.retryPolicy()),
                     settings.attributes(),
                     progress(own, present, withPartitions)));
         }
@@ -198,19 +199,14 @@ record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
     /** Returns the attributes to change. */
     static Map<String, String> checked(Change change) {
         Rejections.requireDefault("broadcastEnabled", change.broadcastEnabled(), true);
-        Backoff delays = change.retryDelays();
-        if (delays != null && !List.of().equals(delays.delaysMs()) && !delays.equals(Backoff.CLASSIC)) {
-            throw AdminException.unsupported(
-                    "retryDelays: set (expected: none, since in a database each consumer chooses its own delays)");
-        }
         Integer retries = change.retriesMax();
         if (retries != null && (retries < 0 || retries > RETRIES_MAX)) {
             throw AdminException.invalid("retriesMax: " + retries + " (expected: 0.." + RETRIES_MAX + ")");
         }
         Map<String, String> attributes = GroupPause.attributes(change);
         if (!Collections.disjoint(attributes.keySet(), FLAGS)) {
-            throw AdminException.invalid(
-                    "attributes: " + attributes + " (expected: the settings consumeEnabled and ordered instead)");
+            throw AdminException.invalid("attributes: " + attributes
+                    + " (expected: the settings consumeEnabled, ordered and retryDelays instead)");
         }
         if (change.consumeEnabled() != null) {
             attributes.put(Group.PAUSED, change.consumeEnabled() ? "" : "true");
@@ -218,7 +214,18 @@ record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
         if (change.ordered() != null) {
             attributes.put(Group.ORDERED, change.ordered() ? "true" : "");
         }
+        if (change.retryDelays() != null) {
+            attributes.put(Group.RETRY_DELAYS, Group.textOf(policy(change.retryDelays())));
+        }
         return attributes;
+    }
+
+    private static RetryPolicy policy(Backoff delays) {
+        try {
+            return List.of().equals(delays.delaysMs()) ? RetryPolicy.CLASSIC : RetryPolicy.of(delays);
+        } catch (IllegalArgumentException e) {
+            throw AdminException.invalid(String.valueOf(e.getMessage()));
+        }
     }
 
     @Override
@@ -341,7 +348,7 @@ record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
                 group.attempts() - 1,
                 true,
                 attributes,
-                Backoff.CLASSIC);
+                RetryPolicy.toBackoff(group.retryPolicy()));
     }
 
     @Override

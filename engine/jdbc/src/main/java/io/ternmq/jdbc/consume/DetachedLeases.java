@@ -1,8 +1,8 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.LeaseLostException;
-import io.ternmq.Retry;
 import io.ternmq.admin.common.FairPolicy;
+import io.ternmq.engine.Futures;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.topic.Group;
@@ -10,6 +10,8 @@ import io.ternmq.jdbc.topic.JdbcTopics;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,17 +70,7 @@ public final class DetachedLeases {
         public static final long STORED_MS_UNKNOWN = -1;
 
         Id until(long newDueMs) {
-            return new Id(
-                    group,
-                    topic,
-                    groupId,
-                    part,
-                    pos,
-                    attempt,
-                    takenMs,
-                    newDueMs,
-                    storedMs,
-                    offerLease == 0 ? 0 : OfferRows.newLease());
+            return new Id(group, topic, groupId, part, pos, attempt, takenMs, newDueMs, storedMs, offerLease);
         }
 
         /** After a failover, a prefetched message can be delivered later than the one that has taken its offset. */
@@ -150,21 +143,67 @@ public final class DetachedLeases {
         return settle(lease, LateAcks.ACKED);
     }
 
-    /** Returns the lease that replaces the given one. */
+    /**
+     * Acknowledges leases with a few statements for each partition, and returns those that it has acknowledged. It leaves
+     * out the unusual ones, such as those that were extended, or have ended.
+     */
+    public CompletableFuture<List<Id>> ackTogether(List<Id> leases) {
+        record GroupPartition(int group, int part) {}
+        Collection<List<Id>> partitions = leases.stream()
+                .filter(lease -> lease.offerLease == 0)
+                .sorted(Comparator.comparingLong(Id::pos))
+                .collect(Collectors.groupingBy(lease -> new GroupPartition(lease.groupId, lease.part)))
+                .values();
+        return Futures.results(partitions.stream()
+                        .map(some -> engine.reading()
+                                .submitChange("acknowledging messages", connection -> ackTogether(connection, some))))
+                .thenApply(all -> all.stream().flatMap(List::stream).toList());
+    }
+
+    /** @param leases of one group and partition, by offset */
+    private List<Id> ackTogether(Connection connection, List<Id> leases) throws SQLException {
+        Id any = leases.getFirst();
+        Map<Long, Long> storedMs = engine.log()
+                .storeTimes(connection, any.part, leases.stream().map(Id::pos).toList());
+        long nowMs = engine.clock().nowMs();
+        List<Id> acked = rows.putAcks(
+                connection,
+                leases.stream()
+                        .filter(lease -> lease.dueMs >= nowMs && storedMs.containsKey(lease.pos))
+                        .filter(lease -> lease.isOfMessageStoredAt(storedMs.getOrDefault(lease.pos, 0L)))
+                        .toList());
+        Map<Long, LateAcks.LateAck> outcomes = new HashMap<>();
+        acked.forEach(lease -> outcomes.put(lease.pos, new LateAcks.LateAck(LateAcks.ACKED, lease.attempt)));
+        onStored(connection, any, outcomes);
+        return acked;
+    }
+
+    /** @param lease names the group and the partition */
+    private void onStored(Connection connection, Id lease, Map<Long, LateAcks.LateAck> outcomes) throws SQLException {
+        GroupTopic local = assignor.consumed(lease.group, lease.topic);
+        if (local != null && local.group().id() == lease.groupId) {
+            apply(local, lease.part, outcomes);
+        }
+        if (ThreadLocalRandom.current().nextInt(PURGE_EVERY) < outcomes.size()) {
+            rows.purge(connection, lease.groupId, lease.part);
+        }
+    }
+
+    /** Returns the lease with its new expiry. The given one stays valid too. */
     public CompletableFuture<Id> extend(Id lease, Duration invisible) {
         return settle(lease, LateAcks.LateAck.extension(dueIn(invisible, lease), lease.attempt), null);
     }
 
     private long dueIn(Duration invisible, Id lease) {
         long dueMs = Math.max(lease.takenMs + 1, engine.clock().nowMs() + invisible.toMillis());
-        // The new expiry must differ from the old one even after rounding, or the old lease would stay valid.
+        // The new time must differ from the expiry even after rounding, or a nack would leave the lease valid.
         return dueMs == lease.dueMs || dueMs + 1 == lease.dueMs ? lease.dueMs + 1 : dueMs;
     }
 
     /**
      * Schedules a redelivery, or dead-letters the message if it has no attempts left.
      *
-     * @param delay null for the classic delay after this attempt, which every group in a database has
+     * @param delay null for the group's delay after this attempt
      * @param reason empty if unknown
      */
     public CompletableFuture<Id> retry(Id lease, @Nullable Duration delay, String reason) {
@@ -178,7 +217,11 @@ public final class DetachedLeases {
                 if (attempt >= group.attempts()) {
                     return deadLetter(lease, group, reason);
                 }
-                long dueMs = dueIn(delay == null ? Retry.classic().delayAfter(attempt) : delay, lease);
+                long dueMs = dueIn(
+                        delay == null
+                                ? Duration.ofMillis(group.retryPolicy().delayMs(Math.max(0, attempt - 1)))
+                                : delay,
+                        lease);
                 return settle(lease, LateAcks.LateAck.nack(dueMs, lease.attempt), null);
             });
         });
@@ -227,35 +270,29 @@ public final class DetachedLeases {
             if (lease.offerLease != 0) {
                 return settleOffer(connection, lease, outcome);
             }
-            if (lease.dueMs < engine.clock().nowMs() || !rows.putIfCurrent(connection, lease, outcome)) {
+            if (!rows.putIfCurrent(connection, lease, outcome, engine.clock().nowMs())) {
                 throw lost();
             }
-            GroupTopic local = assignor.consumed(lease.group, lease.topic);
-            if (local != null && local.group().id() == lease.groupId) {
-                apply(local, lease.part, Map.of(lease.pos, outcome));
-            }
-            if (ThreadLocalRandom.current().nextInt(PURGE_EVERY) == 0) {
-                rows.purge(connection, lease.groupId, lease.part);
-            }
+            onStored(connection, lease, Map.of(lease.pos, outcome));
             return lease.until(outcome.untilMs());
         });
     }
 
     private Id settleOffer(Connection connection, Id lease, LateAcks.LateAck outcome) throws SQLException {
         long untilMs = outcome.untilMs();
-        Id next = lease.until(untilMs);
         var offer = new OfferRows.Offer(lease.part, lease.pos, "", lease.attempt, untilMs);
-        if (lease.dueMs < engine.clock().nowMs()
-                || !new OfferRows(engine.dialect())
-                        .settle(
-                                connection,
-                                lease.groupId,
-                                offer,
-                                lease.offerLease,
-                                outcome.isExtension() ? next.offerLease : 0)) {
+        long nextLease = outcome.isExtension() ? lease.offerLease : 0;
+        if (!new OfferRows(engine.dialect())
+                .settle(
+                        connection,
+                        lease.groupId,
+                        offer,
+                        lease.offerLease,
+                        nextLease,
+                        engine.clock().nowMs())) {
             throw lost();
         }
-        return next;
+        return lease.until(untilMs);
     }
 
     /**

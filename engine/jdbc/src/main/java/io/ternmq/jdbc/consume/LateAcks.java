@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Stores acks, nacks and lease extensions for messages whose partition has moved to another process, so that the new
@@ -66,21 +67,61 @@ record LateAcks(Dialect dialect) {
     }
 
     /**
-     * Stores the outcome of a detached lease, unless the lease was already settled or replaced. An existing row is
-     * overwritten in two cases. If its time is not after the delivery, the row belongs to an earlier lease. If its time
-     * equals the lease's expiry, the row is the extension that created this lease.
+     * Stores the outcome of a detached lease, unless the lease has ended. If a row's time is not after the delivery, the
+     * row belongs to an earlier lease. An extension of the same attempt overrides the expiry that the lease names.
      */
-    boolean putIfCurrent(Connection connection, DetachedLeases.Id lease, LateAck ack) throws SQLException {
+    boolean putIfCurrent(Connection connection, DetachedLeases.Id lease, LateAck ack, long nowMs) throws SQLException {
         long untilMs = ack.untilMs();
         String insert = "INSERT INTO tern_answered (grp, part, pos, until, attempt)"
                 + " SELECT c.grp, c.part, ?, ?, ? FROM $progress c WHERE c.grp = ? AND c.part = ? AND c.done <= ?";
-        String update = "UPDATE tern_answered SET until = ?, attempt = ?"
-                + " WHERE grp = ? AND part = ? AND pos = ? AND (until <= ? OR until = ?)";
+        String update = "UPDATE tern_answered SET until = ?, attempt = ? WHERE grp = ? AND part = ? AND pos = ?"
+                + " AND (until <= ? OR (until >= ? AND attempt = ? AND MOD(until, 2) = 0))";
         int group = lease.groupId();
         long pos = lease.pos();
-        Object[] values = {untilMs, ack.attempt(), group, lease.part(), pos, lease.takenMs(), lease.dueMs()};
-        return dialect.insertIfAbsent(connection, insert, pos, untilMs, ack.attempt(), group, lease.part(), pos)
+        boolean isInTime = lease.dueMs() >= nowMs;
+        long earlierMs = isInTime ? lease.takenMs() : Long.MIN_VALUE;
+        Object[] values = {untilMs, ack.attempt(), group, lease.part(), pos, earlierMs, nowMs, lease.attempt()};
+        return (isInTime
+                        && dialect.insertIfAbsent(
+                                connection, insert, pos, untilMs, ack.attempt(), group, lease.part(), pos))
                 || dialect.update(connection, update, values) == 1;
+    }
+
+    /**
+     * Acknowledges the messages that have no outcome yet. Returns the leases whose message is now acknowledged.
+     *
+     * @param leases unexpired, of one group and partition, by offset
+     */
+    List<DetachedLeases.Id> putAcks(Connection connection, List<DetachedLeases.Id> leases) throws SQLException {
+        if (leases.isEmpty()) {
+            return leases;
+        }
+        int group = leases.getFirst().groupId();
+        int part = leases.getFirst().part();
+        long committed = dialect.number(
+                        connection, "SELECT done FROM $progress WHERE grp = ? AND part = ?", group, part)
+                .orElse(Long.MAX_VALUE);
+        List<DetachedLeases.Id> open =
+                leases.stream().filter(lease -> lease.pos() >= committed).toList();
+        if (open.isEmpty()) {
+            return open;
+        }
+        String insert = open.stream()
+                .map(lease ->
+                        "(" + group + ", " + part + ", " + lease.pos() + ", " + ACKED + ", " + lease.attempt() + ")")
+                .collect(Collectors.joining(
+                        ", ", "INSERT INTO tern_answered (grp, part, pos, until, attempt) VALUES ", ""));
+        if (dialect.update(connection, dialect.ignoringDuplicates(insert)) == open.size()) {
+            return open;
+        }
+        Map<Long, LateAck> stored = find(
+                connection,
+                group,
+                part,
+                open.stream().map(DetachedLeases.Id::pos).toList());
+        return open.stream()
+                .filter(lease -> new LateAck(ACKED, lease.attempt()).equals(stored.get(lease.pos())))
+                .toList();
     }
 
     /**

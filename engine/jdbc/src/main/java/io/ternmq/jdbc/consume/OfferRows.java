@@ -139,9 +139,15 @@ record OfferRows(Dialect dialect) {
      * @param nextLease pass {@code lease} to keep the lease, or 0 to end it
      */
     boolean settle(Connection connection, int group, Offer offer, long lease, long nextLease) throws SQLException {
-        String update =
-                "UPDATE tern_offer SET attempt = ?, until = ?, lease = ? WHERE grp = ? AND part = ? AND pos = ? AND lease = ?";
-        Object[] values = {offer.attempt(), offer.untilMs(), nextLease, group, offer.part(), offer.pos(), lease};
+        return settle(connection, group, offer, lease, nextLease, Long.MIN_VALUE);
+    }
+
+    /** @param nowMs a lease that has expired before this time is not current */
+    boolean settle(Connection connection, int group, Offer offer, long lease, long nextLease, long nowMs)
+            throws SQLException {
+        String update = "UPDATE tern_offer SET attempt = ?, until = ?, lease = ?"
+                + " WHERE grp = ? AND part = ? AND pos = ? AND lease = ? AND until >= ?";
+        Object[] values = {offer.attempt(), offer.untilMs(), nextLease, group, offer.part(), offer.pos(), lease, nowMs};
         return dialect.update(connection, update, values) == 1;
     }
 }

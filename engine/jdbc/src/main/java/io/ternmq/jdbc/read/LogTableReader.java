@@ -17,12 +17,15 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads log tables. Thread-safe; runs on the thread that holds the connection. */
@@ -222,9 +225,7 @@ public final class LogTableReader {
      */
     public void requireNotLost(Connection connection, int partId, long position, LongPredicate isDelivered)
             throws SQLException {
-        String select = "SELECT " + JdbcPartition.COLUMNS
-                + " FROM tern_topic t JOIN tern_part p ON p.topic = t.id WHERE p.id = ?";
-        for (JdbcPartition part : dialect.query(connection, select, JdbcPartition::read, partId)) {
+        for (JdbcPartition part : partition(connection, partId)) {
             Optional<ReadHistory.Sample> stored = sample(connection, part, position);
             boolean isDeleted = stored.isEmpty()
                     && position < range(connection, part).end()
@@ -236,6 +237,30 @@ public final class LogTableReader {
                         "the database has lost message " + position + " of " + part.partition() + ", as in a failover");
             }
         }
+    }
+
+    /** Returns the store time of each of these messages that the database has. */
+    public Map<Long, Long> storeTimes(Connection connection, int partId, List<Long> positions) throws SQLException {
+        Map<Long, Long> times = new HashMap<>();
+        for (JdbcPartition part : partition(connection, partId)) {
+            Map<String, String> listsByTable = positions.stream()
+                    .collect(Collectors.groupingBy(
+                            position -> part.spanOf(position).table(),
+                            Collectors.mapping(String::valueOf, Collectors.joining(", "))));
+            for (Map.Entry<String, String> each : listsByTable.entrySet()) {
+                String select = "SELECT pos, stored_at FROM " + each.getKey() + " WHERE part = ? AND pos IN ("
+                        + each.getValue() + ")";
+                times.putAll(dialect.map(connection, select, row -> Map.entry(row.getLong(1), row.getLong(2)), partId));
+            }
+        }
+        return times;
+    }
+
+    /** Empty if it was deleted. */
+    private List<JdbcPartition> partition(Connection connection, int partId) throws SQLException {
+        String select = "SELECT " + JdbcPartition.COLUMNS
+                + " FROM tern_topic t JOIN tern_part p ON p.topic = t.id WHERE p.id = ?";
+        return dialect.query(connection, select, JdbcPartition::read, partId);
     }
 
     public OffsetRange range(Connection connection, JdbcPartition part) throws SQLException {

@@ -3,9 +3,13 @@ package io.ternmq.jdbc.topic;
 import io.ternmq.admin.common.GroupPause;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.protocol.receive.Ordering;
+import io.ternmq.protocol.receive.RetryPolicy;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A consumer group.
@@ -24,6 +28,12 @@ public record Group(int id, String name, int attempts, Map<String, String> attri
     /** The attribute that is {@code true} if the group leases the messages of an ordering group one at a time. */
     public static final String ORDERED = "ordered";
 
+    /**
+     * The attribute that has the retry delays in milliseconds, unless they are the classic ones: a list with commas, or
+     * {@code INITIAL..MAX*MULTIPLIER}.
+     */
+    public static final String RETRY_DELAYS = "retry-delays";
+
     public Group {
         attributes = Map.copyOf(attributes);
     }
@@ -41,6 +51,29 @@ public record Group(int id, String name, int attempts, Map<String, String> attri
     /** Returns the ordering for a consumer that asks for the given one. */
     public Ordering ordering(Ordering requested) {
         return isOrdered() ? Ordering.ALL : requested.inGroup(attributes());
+    }
+
+    public RetryPolicy retryPolicy() {
+        String text = attributes.get(RETRY_DELAYS);
+        if (text == null) {
+            return RetryPolicy.CLASSIC;
+        }
+        List<Long> numbers =
+                Stream.of(text.split(",|\\.\\.|\\*")).map(Long::valueOf).toList();
+        return text.contains("*")
+                ? new RetryPolicy.Exponential(numbers.get(0), numbers.get(1), numbers.get(2))
+                : new RetryPolicy.Custom(numbers);
+    }
+
+    /** Returns the value of {@link #RETRY_DELAYS}. */
+    public static String textOf(RetryPolicy policy) {
+        return switch (policy) {
+            case RetryPolicy.Classic _ -> "";
+            case RetryPolicy.Exponential growing ->
+                growing.initialMs() + ".." + growing.maxMs() + '*' + growing.multiplier();
+            case RetryPolicy.Custom custom ->
+                custom.delaysMs().stream().map(String::valueOf).collect(Collectors.joining(","));
+        };
     }
 
     public boolean isOrdered() {

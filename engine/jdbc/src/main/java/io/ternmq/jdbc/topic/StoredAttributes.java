@@ -110,6 +110,7 @@ public final class StoredAttributes {
             case Priority.FACTOR -> Priority.problem(value);
             case Ordering.UNORDERED -> Ordering.problem(value);
             case GroupPause.UNTIL_MS -> GroupPause.problem(value);
+            case Group.RETRY_DELAYS -> null; // written only from a valid policy
             case Group.PAUSED, Group.ORDERED -> value.equals("true") ? null : name + ": " + value + " (expected: true)";
             default ->
                 "attribute: " + name + " (expected: " + DeclaredTopics.ATTRIBUTE + ", " + Priority.FACTOR + ", "

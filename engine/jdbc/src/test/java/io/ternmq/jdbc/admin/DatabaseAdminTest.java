@@ -369,13 +369,13 @@ class DatabaseAdminTest {
                 "compacted: true",
                 () -> admin.topics().put("other", new TopicAdmin.Change(1, null, true, null, null, null)));
         assertRejected(
-                "unsupported",
-                "retryDelays: set (expected: none",
+                "illegal",
+                "-5 (expected: milliseconds",
                 () -> admin.groups()
                         .put(
                                 "other",
                                 new GroupAdmin.Change(
-                                        null, null, null, null, GroupAdmin.Backoff.of(List.of(5L)), null)));
+                                        null, null, null, null, GroupAdmin.Backoff.of(List.of(-5L)), null)));
 
         assertThat(mq.admin().topics()).containsExactly("orders");
         assertThat(mq.admin().groups()).isEmpty();

@@ -11,8 +11,10 @@ import io.ternmq.protocol.member.TopicSubscription;
 import io.ternmq.protocol.receive.LeaseStatus;
 import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.request.Callback;
+import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +54,13 @@ public interface HttpMessaging {
             Settlement settlement,
             PollingMember member,
             Callback<Settled> callback);
+
+    /**
+     * Acknowledges as many of the leases as can be acknowledged together, which is far cheaper than {@link #settle}.
+     *
+     * @param callback gets their indexes. Only {@link #settle} tells the outcome of the others
+     */
+    void acknowledgeTogether(Caller caller, List<String> leases, int shard, Consumer<BitSet> callback);
 
     /** @param shard empty for all shards */
     record Take(

@@ -3,6 +3,7 @@ package io.ternmq.http.messaging;
 import io.ternmq.node.messaging.LeaseId;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes a lease as text for clients. The text is the fields {@code v1 group topic partition offset time} in URL-safe
@@ -33,6 +34,15 @@ final class LeaseText {
      * @param defaultShard for a text without a shard number
      */
     static LeaseId read(String text, int defaultShard) {
+        LeaseId lease = find(text, defaultShard);
+        if (lease == null) {
+            throw HttpMessaging.invalidLease(text);
+        }
+        return lease;
+    }
+
+    /** Like {@link #read}, but returns null for malformed text. */
+    static @Nullable LeaseId find(String text, int defaultShard) {
         try {
             int dot = text.indexOf('.');
             int shard = dot < 0 ? defaultShard : Integer.parseInt(text, 0, dot, 10);
@@ -48,8 +58,8 @@ final class LeaseText {
                         Long.parseLong(fields[5]));
             }
         } catch (IllegalArgumentException e) {
-            throw HttpMessaging.invalidLease(text);
+            return null;
         }
-        throw HttpMessaging.invalidLease(text);
+        return null;
     }
 }

@@ -4,14 +4,25 @@ import io.ternmq.node.Caller;
 import io.ternmq.node.SiteGate;
 import io.ternmq.node.messaging.Delivery;
 import io.ternmq.node.messaging.LeaseId;
+import io.ternmq.node.messaging.LeasedRange;
 import io.ternmq.node.messaging.Messaging;
 import io.ternmq.node.messaging.PollingMember;
 import io.ternmq.node.messaging.Profile;
 import io.ternmq.node.messaging.Receive;
 import io.ternmq.node.messaging.Send;
 import io.ternmq.node.messaging.Sent;
+import io.ternmq.protocol.receive.LeaseStatus;
 import io.ternmq.protocol.receive.Settlement;
 import io.ternmq.protocol.request.Callback;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Implements HTTP messaging for a standalone server, a cluster node or an embedded instance. */
@@ -77,6 +88,7 @@ public record NodeMessaging(Messaging shards) implements HttpMessaging {
             PollingMember member,
             Callback<Settled> callback) {
         LeaseId lease = LeaseText.read(text, shard);
+        long nowMs = shards.node().timeMs();
         shards.settle(
                 caller,
                 lease,
@@ -87,7 +99,53 @@ public record NodeMessaging(Messaging shards) implements HttpMessaging {
                                 ? new Settled(
                                         changed.status(),
                                         LeaseText.of(lease.withPopTime(changed.popTimeMs())),
-                                        changed.popTimeMs() + extended.invisibleMs())
+                                        nowMs + extended.invisibleMs())
                                 : new Settled(changed.status(), "", 0))));
+    }
+
+    @Override
+    public void acknowledgeTogether(Caller caller, List<String> leases, int shard, Consumer<BitSet> callback) {
+        // For each receive from a partition, the index of each offset.
+        Map<LeaseId, SortedMap<Long, Integer>> receives = new HashMap<>();
+        for (int i = 0; i < leases.size(); i++) {
+            LeaseId id = LeaseText.find(leases.get(i), shard);
+            if (id != null && id.shard() >= 0 && id.shard() < shardCount()) {
+                var receive = new LeaseId(id.shard(), id.group(), id.topic(), id.queueId(), 0, id.popTimeMs());
+                receives.computeIfAbsent(receive, _ -> new TreeMap<>()).put(id.offset(), i);
+            }
+        }
+        receives.values().removeIf(indexes -> indexes.size() == 1);
+        BitSet acknowledged = new BitSet();
+        int[] openCount = {receives.size() + 1};
+        Runnable onEnd = () -> {
+            if (--openCount[0] == 0) {
+                callback.accept(acknowledged);
+            }
+        };
+        receives.forEach((receive, indexes) -> shards.settle(
+                caller,
+                receive,
+                ranges(indexes.keySet()),
+                Settlement.ACKNOWLEDGED,
+                Callback.of(
+                        changed -> {
+                            if (changed.status() == LeaseStatus.DONE) {
+                                indexes.values().forEach(acknowledged::set);
+                            }
+                            onEnd.run();
+                        },
+                        _ -> onEnd.run())));
+        onEnd.run();
+    }
+
+    private static List<LeasedRange> ranges(Set<Long> ascending) {
+        List<LeasedRange> ranges = new ArrayList<>();
+        for (long offset : ascending) {
+            boolean follows = !ranges.isEmpty()
+                    && ranges.getLast().first() + ranges.getLast().count() == offset;
+            LeasedRange before = follows ? ranges.removeLast() : new LeasedRange(offset, 0);
+            ranges.add(new LeasedRange(before.first(), before.count() + 1));
+        }
+        return ranges;
     }
 }

@@ -2,6 +2,7 @@ package io.ternmq.http.messaging;
 
 import io.ternmq.admin.EscapingAdmin;
 import io.ternmq.admin.NameEscaping;
+import io.ternmq.admin.text.DurationText;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;
@@ -27,7 +28,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** REST resource for receiving: messages are leased, then individually acknowledged, nacked or extended. */
+/** REST resource for receiving: messages are leased, then acknowledged, nacked or extended. */
 public final class ReceiveResource {
     private static final String LEASE = HttpCall.BASE + "/leases/{lease}";
     private static final int REASON_CHARS_MAX = 300;
@@ -74,6 +75,25 @@ public final class ReceiveResource {
 
     public record ExtendedLease(String lease, Instant until) {}
 
+    /**
+     * @param action acknowledge, which is the default, give-back, dead-letter or extend
+     * @param delay for give-back
+     * @param reason for give-back and dead-letter
+     * @param duration for extend
+     */
+    public record LeaseAction(
+            @Nullable String lease,
+            @Nullable String action,
+            @Nullable String delay,
+            @Nullable String reason,
+            @Nullable String duration) {}
+
+    public record LeaseActions(@Nullable List<LeaseAction> items) {}
+
+    public record FailedLease(String lease, Problem problem) {}
+
+    public record SettledLeases(int settled, List<FailedLease> failed) {}
+
     public List<Operation> operations() {
         return List.of(
                 Operation.post(
@@ -83,6 +103,14 @@ public final class ReceiveResource {
                         .with(TOPIC, COUNT, WAIT, LEASE_DURATION, TAGS, SQL, ENCODING)
                         .requires(RequiredRole.LOGIN)
                         .responds(ResponseSchema.list(TakenMessage.class), this::receive),
+                Operation.post(
+                                HttpCall.BASE + "/leases/settle",
+                                "Settles up to 1,000 leases, each by its action: acknowledge (the default), give-back with a "
+                                        + "delay and a reason, dead-letter with a reason, or extend with a duration. Each "
+                                        + "succeeds or fails by itself.")
+                        .accepts(LeaseActions.class)
+                        .requires(RequiredRole.LOGIN)
+                        .responds(SettledLeases.class, this::settleAll),
                 Operation.post(LEASE + "/acknowledge", "Acknowledges a message.")
                         .requires(RequiredRole.LOGIN)
                         .responds(
@@ -101,8 +129,10 @@ public final class ReceiveResource {
                         .responds(
                                 ResponseSchema.NOTHING,
                                 call -> settle(
-                                        call, new Settlement.DeadLettered(failure(call)), done -> call.noContent())),
-                Operation.post(LEASE + "/extend", "Extends a message's lease, counted from now.")
+                                        call,
+                                        new Settlement.DeadLettered(failure(call, call.get(REASON, ""))),
+                                        done -> call.noContent())),
+                Operation.post(LEASE + "/extend", "Extends a message's lease, counted from now. The lease stays valid.")
                         .with(LEASE_DURATION)
                         .requires(RequiredRole.LOGIN)
                         .responds(ExtendedLease.class, this::extend));
@@ -149,7 +179,7 @@ public final class ReceiveResource {
                 MessageJson.of(EscapingAdmin.unescaped(leased.message()), encoding));
     }
 
-    private static Problem unknown(String detail) {
+    static Problem unknown(String detail) {
         return Problem.of(503, "unknown-outcome", "The request may or may not have taken effect", detail);
     }
 
@@ -161,25 +191,78 @@ public final class ReceiveResource {
     }
 
     private void nack(HttpCall call) {
-        Duration delay = call.get(DELAY);
+        settle(call, retried(call.get(DELAY), failure(call, call.get(REASON, ""))), done -> call.noContent());
+    }
+
+    private static Settlement retried(@Nullable Duration delay, String failure) {
         long delayMs = delay == null ? Settlement.Retried.GROUP_DELAY : Math.max(1, delay.toMillis());
-        var retried = new Settlement.Retried(delayMs, 0, Settlement.Retried.COUNTED_BY_QUEUE, failure(call));
-        settle(call, retried, done -> call.noContent());
+        return new Settlement.Retried(delayMs, 0, Settlement.Retried.COUNTED_BY_QUEUE, failure);
+    }
+
+    private static Settlement extended(@Nullable Duration duration) {
+        return new Settlement.Extended(
+                Math.max(1, Objects.requireNonNullElse(duration, LEASE_DEFAULT).toMillis()), true);
+    }
+
+    /** A malformed item rejects the whole request, before any lease is settled. */
+    private void settleAll(HttpCall call) {
+        List<LeaseAction> items =
+                Objects.requireNonNullElse(call.body(LeaseActions.class).items(), List.of());
+        if (items.size() > COUNT_MAX) {
+            throw ProblemException.invalid("items", items.size() + " leases", "at most " + COUNT_MAX);
+        }
+        List<BulkSettlement.Item> parsed = items.stream()
+                .map(item -> new BulkSettlement.Item(
+                        Problem.require("lease", item.lease(), "the lease of a received message"),
+                        settlement(call, item)))
+                .toList();
+        new BulkSettlement(messaging, call, member(call), parsed).start();
+    }
+
+    private static Settlement settlement(HttpCall call, LeaseAction item) {
+        String action = Objects.requireNonNullElse(item.action(), "acknowledge");
+        String failure = item.reason() == null ? "" : failure(call, item.reason());
+        Settlement settlement = switch (action) {
+            case "acknowledge" -> Settlement.ACKNOWLEDGED;
+            case "give-back" -> retried(duration("delay", item.delay()), failure);
+            case "dead-letter" -> new Settlement.DeadLettered(failure);
+            case "extend" -> extended(duration("duration", item.duration()));
+            default ->
+                throw ProblemException.invalid("action", action, "acknowledge, give-back, dead-letter or extend");
+        };
+        requireAbsent("delay", item.delay(), action, "give-back");
+        requireAbsent("reason", item.reason(), action, "give-back", "dead-letter");
+        requireAbsent("duration", item.duration(), action, "extend");
+        return settlement;
+    }
+
+    /** A worker that gives a reason but forgets the action must not acknowledge its failed message. */
+    private static void requireAbsent(String field, @Nullable String value, String action, String... usedBy) {
+        if (value != null && !List.of(usedBy).contains(action)) {
+            throw ProblemException.invalid(field, value, "only with the action " + String.join(" or ", usedBy));
+        }
+    }
+
+    private static @Nullable Duration duration(String field, @Nullable String text) {
+        String expected = "a duration such as 90s, at most " + DurationText.formatField(LEASE_MAX.toMillis());
+        Duration duration = text == null ? null : DurationText.require(field, text, expected);
+        if (text != null && duration != null && duration.compareTo(LEASE_MAX) > 0) {
+            throw ProblemException.invalid(field, text, expected);
+        }
+        return duration;
     }
 
     /** Begins with the consumer's name, as the reports of the Java client do. */
-    private static String failure(HttpCall call) {
-        String reason = call.get(REASON, "");
+    private static String failure(HttpCall call, String reason) {
         String line = (member(call).clientId() + ": " + reason).replaceAll("\\p{Cc}", " ");
         int end = line.offsetByCodePoints(0, Math.min(REASON_CHARS_MAX, line.codePointCount(0, line.length())));
         return reason.isBlank() ? "" : line.substring(0, end);
     }
 
     private void extend(HttpCall call) {
-        long leaseMs = Math.max(1, call.get(LEASE_DURATION, LEASE_DEFAULT).toMillis());
         settle(
                 call,
-                new Settlement.Extended(leaseMs),
+                extended(call.get(LEASE_DURATION)),
                 extended -> call.json(new ExtendedLease(extended.lease(), Instant.ofEpochMilli(extended.untilMs()))));
     }
 
@@ -201,10 +284,9 @@ public final class ReceiveResource {
                 call.then(respond, shards::problem, ReceiveResource::unknown));
     }
 
-    private static Problem leaseOver(boolean isTooLate) {
-        String detail = isTooLate
-                ? "the message has since been acknowledged or redelivered, or its lease was extended"
-                : "the group has no such message";
+    static Problem leaseOver(boolean isTooLate) {
+        String detail =
+                isTooLate ? "the message has since been settled or redelivered" : "the group has no such message";
         return Problem.of(isTooLate ? 409 : 404, "lease-over", "The lease has ended", detail);
     }
 }

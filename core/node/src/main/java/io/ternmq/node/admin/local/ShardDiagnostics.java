@@ -5,13 +5,13 @@ import io.ternmq.admin.IndexPage;
 import io.ternmq.admin.PartitionOffsets;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.broker.admin.AdminService;
-import io.ternmq.broker.admin.Groups;
 import io.ternmq.broker.traffic.Meter;
 import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.broker.traffic.Traffic.Direction;
 import io.ternmq.node.LocalShard;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.message.RecordSink;
+import io.ternmq.protocol.receive.RetryPolicy;
 import io.ternmq.shard.catalog.Topic;
 import java.util.Collection;
 import java.util.List;
@@ -36,7 +36,7 @@ public final class ShardDiagnostics {
 
     /** Throws {@link IllegalArgumentException} if a group cannot have this backoff. Callable from any thread. */
     public static void check(GroupAdmin.Backoff backoff) {
-        var _ = Groups.policy(backoff);
+        var _ = RetryPolicy.of(backoff);
     }
 
     /** Returns the group's position in each readable partition of the topics. Unknown topics are skipped. */

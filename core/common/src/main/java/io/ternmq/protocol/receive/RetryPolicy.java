@@ -1,5 +1,7 @@
-package io.ternmq.shard.catalog;
+package io.ternmq.protocol.receive;
 
+import io.ternmq.admin.GroupAdmin.Backoff;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -27,6 +29,31 @@ public sealed interface RetryPolicy {
             last--;
         }
         return IntStream.rangeClosed(0, last).mapToObj(policy::delayMs).toList();
+    }
+
+    /** @throws IllegalArgumentException if the backoff is invalid */
+    static RetryPolicy of(Backoff backoff) {
+        if (backoff.delaysMs() != null) {
+            return new Custom(backoff.delaysMs());
+        }
+        return backoff.equals(Backoff.CLASSIC)
+                ? CLASSIC
+                : new Exponential(backoff.initialMs(), backoff.maxMs(), backoff.multiplier());
+    }
+
+    static Backoff toBackoff(RetryPolicy policy) {
+        return switch (policy) {
+            case Classic _ -> Backoff.CLASSIC;
+            case Exponential growing -> new Backoff(null, growing.initialMs(), growing.maxMs(), growing.multiplier());
+            case Custom custom -> new Backoff(custom.delaysMs(), 0, 0, 0);
+        };
+    }
+
+    /** Returns {@link #retryDelaysMs} in ISO 8601. */
+    static List<String> texts(RetryPolicy policy) {
+        return retryDelaysMs(policy).stream()
+                .map(delayMs -> Duration.ofMillis(delayMs).toString())
+                .toList();
     }
 
     record Classic() implements RetryPolicy {
