@@ -627,6 +627,7 @@
               <!-- What belongs to no module of ours is checked with the root. -->
               <include>tests/compatibility/scenarios/src/*/java/**/*.java</include>
               <include>tests/compatibility/support/src/*/java/**/*.java</include>
+              <include>examples/quarkus/src/*/java/**/*.java</include>
               <include>tests/test-server/src/*/java/**/*.java</include>
             </includes>
             <palantirJavaFormat>
