@@ -10,28 +10,53 @@ import org.agrona.concurrent.NanoClock;
  * <ul>
  *   <li>A follower that the last quorum did not include gets at most one request in each interval. If a member of that
  *       quorum stalls, a commit therefore waits for up to one interval, and this follower then takes its place.
- *   <li>The commit index in requests advances once in each interval, so that the follower applies entries together.
+ *   <li>The commit index in requests advances once in each busy interval, so that the follower applies entries together.
  *       If no request follows within an interval, a heartbeat announces it, because clients wait for the follower's view.
  * </ul>
+ *
+ * <p>Each proposal extends a deferred follower's interval, up to a busy interval. The shard proposes only after a
+ * commit, so the quorum is then working. Soon after an urgent proposal, all intervals are short.
  *
  * <p>Only one thread at a time may call {@link #onRequest} and {@link #onAnnounced}; any may call the other methods.
  */
 final class AppendPacing {
     static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    static final long BUSY_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
+    /** The time that an urgent proposal may need until it is committed, and every follower knows that. */
+    static final long URGENCY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final NanoClock clock;
 
     private volatile boolean isOutsideQuorum;
     private volatile long intervalEndNanos;
+    private volatile long busyEndNanos;
+    private volatile long urgencyEndNanos;
     private volatile long applicableIndex = -1;
 
     private long announcedCommitIndex = -1;
-    private long nextAnnouncementNanos;
+    private long announcedNanos;
 
     AppendPacing(NanoClock clock) {
         this.clock = clock;
         this.intervalEndNanos = clock.nanoTime();
-        this.nextAnnouncementNanos = intervalEndNanos;
+        this.busyEndNanos = intervalEndNanos;
+        this.urgencyEndNanos = intervalEndNanos;
+        this.announcedNanos = intervalEndNanos - BUSY_INTERVAL_NANOS;
+    }
+
+    /** @param isUrgent whether clients may wait until every follower has applied it */
+    void onProposal(boolean isUrgent) {
+        long nowNanos = clock.nanoTime();
+        if (isUrgent) {
+            urgencyEndNanos = nowNanos + URGENCY_NANOS;
+        } else if (isDeferred() && !isUrgent(nowNanos)) {
+            intervalEndNanos = nowNanos + Math.min(INTERVAL_NANOS, busyEndNanos - nowNanos);
+        }
+    }
+
+    private boolean isUrgent(long nowNanos) {
+        return urgencyEndNanos - nowNanos > 0;
     }
 
     void onConfirmation(boolean isInQuorum) {
@@ -71,9 +96,10 @@ final class AppendPacing {
     long onRequest(long commitIndex, boolean reachesEnd) {
         long nowNanos = clock.nanoTime();
         intervalEndNanos = reachesEnd ? nowNanos + INTERVAL_NANOS : nowNanos;
-        if (!reachesEnd || nowNanos - nextAnnouncementNanos >= 0) {
+        busyEndNanos = nowNanos + BUSY_INTERVAL_NANOS;
+        if (!reachesEnd || nowNanos - announcedNanos >= (isUrgent(nowNanos) ? INTERVAL_NANOS : BUSY_INTERVAL_NANOS)) {
             announcedCommitIndex = commitIndex;
-            nextAnnouncementNanos = nowNanos + INTERVAL_NANOS;
+            announcedNanos = nowNanos;
         }
         return announcedCommitIndex;
     }

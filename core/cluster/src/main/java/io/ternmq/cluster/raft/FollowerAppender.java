@@ -93,6 +93,9 @@ final class FollowerAppender extends LogAppenderBase {
         if (current == null || !getRaftLog().isOpened()) {
             return;
         }
+        if (shared.isProposing()) {
+            pacing.onProposal(shared.isProposalUrgent());
+        }
         if (shared.isProposing() && sending.tryLock()) {
             try {
                 sendProposed(current);

@@ -254,7 +254,7 @@ public final class RatisNode {
      *
      * @param onFailure called if the batch is rejected or its outcome is unknown
      */
-    public void propose(byte[] frame, Runnable onFailure) {
+    public void propose(byte[] frame, boolean isUrgent, Runnable onFailure) {
         RaftServer current = server;
         RaftGroupId group = groupId;
         if (current == null || group == null) {
@@ -273,7 +273,7 @@ public final class RatisNode {
                     .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(frame)))
                     .setType(RaftClientRequest.writeRequestType())
                     .build();
-            var _ = Appenders.propose(() -> target.submitClientRequestAsync(request))
+            var _ = Appenders.propose(isUrgent, () -> target.submitClientRequestAsync(request))
                     .whenComplete((reply, failure) -> {
                         if (failure != null || !reply.isSuccess()) {
                             stepDown(); // otherwise this node would remain leader without a running shard

@@ -10,8 +10,9 @@ public interface Consensus {
      * outcome.
      *
      * @param frame ownership passes to this method
+     * @param isUrgent whether every follower should apply it soon, even one that the quorum does not need
      */
-    void propose(byte[] frame);
+    void propose(byte[] frame, boolean isUrgent);
 
     /** Steps down, because this node cannot act as the leader. */
     void stepDown();

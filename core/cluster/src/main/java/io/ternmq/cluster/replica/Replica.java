@@ -64,6 +64,9 @@ public final class Replica implements EntryCommitter {
     /** Held during a commit, because the replica thread commits padding between the shard's batches. */
     private final ReentrantLock commitLock = new ReentrantLock(true);
 
+    /** Guarded by {@link #commitLock}. */
+    private long proposedCatalogVersion;
+
     /** When this leader committed its first entries since the start of its term or its last padding. */
     private volatile long unpaddedSinceMs = NEVER;
     /**
@@ -213,7 +216,10 @@ public final class Replica implements EntryCommitter {
         if (leadingTerm != term) {
             own.lose();
         } else {
-            target.propose(part);
+            // Clients wait for each node's catalog. A change is published after its commit, and so before this batch.
+            long catalogVersion = catalog.version() + catalog.settingsVersion();
+            target.propose(part, catalogVersion != proposedCatalogVersion);
+            proposedCatalogVersion = catalogVersion;
         }
         long index = own.await();
         pending = null;

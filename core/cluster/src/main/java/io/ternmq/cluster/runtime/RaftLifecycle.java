@@ -102,8 +102,9 @@ public final class RaftLifecycle implements Consensus, LogStateMachine.Events {
     }
 
     @Override
-    public void propose(byte[] frame) {
-        ratis.propose(frame, replica::lost);
+    public void propose(byte[] frame, boolean isUrgent) {
+        // MQTT's subscribers get the messages of the other shards from the replicas on the first shard's leader.
+        ratis.propose(frame, isUrgent || settings.shard().number() != 0, replica::lost);
     }
 
     @Override

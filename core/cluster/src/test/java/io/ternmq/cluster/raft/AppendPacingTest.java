@@ -1,6 +1,8 @@
 package io.ternmq.cluster.raft;
 
+import static io.ternmq.cluster.raft.AppendPacing.BUSY_INTERVAL_NANOS;
 import static io.ternmq.cluster.raft.AppendPacing.INTERVAL_NANOS;
+import static io.ternmq.cluster.raft.AppendPacing.URGENCY_NANOS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -35,6 +37,53 @@ class AppendPacingTest {
     }
 
     @Test
+    void proposalsExtendTheIntervalUpToALimit() {
+        defer();
+        assertThat(proposeWhileDeferred()).isEqualTo(BUSY_INTERVAL_NANOS);
+    }
+
+    @Test
+    void aProposalWithoutASuccessorWaitsForOnlyOneInterval() {
+        defer();
+        nanos.addAndGet(INTERVAL_NANOS - 1);
+        pacing.onProposal(false);
+
+        nanos.addAndGet(INTERVAL_NANOS - 1);
+        assertThat(pacing.isDeferred()).isTrue();
+        nanos.incrementAndGet();
+        pacing.onProposal(false);
+        assertThat(pacing.isDeferred()).isFalse();
+    }
+
+    @Test
+    void intervalsStayShortForAWhileAfterAnUrgentProposal() {
+        defer();
+        pacing.onProposal(true);
+        assertThat(proposeWhileDeferred()).isEqualTo(INTERVAL_NANOS);
+        defer();
+        assertThat(proposeWhileDeferred()).isEqualTo(INTERVAL_NANOS);
+
+        nanos.addAndGet(URGENCY_NANOS);
+        defer();
+        assertThat(proposeWhileDeferred()).isEqualTo(BUSY_INTERVAL_NANOS);
+    }
+
+    private void defer() {
+        pacing.onRequest(0, true);
+        pacing.onConfirmation(false);
+    }
+
+    /** Returns for how long the follower was deferred. */
+    private long proposeWhileDeferred() {
+        long beginNanos = nanos.get();
+        while (pacing.isDeferred()) {
+            pacing.onProposal(false);
+            nanos.addAndGet(INTERVAL_NANOS / 5);
+        }
+        return nanos.get() - beginNanos;
+    }
+
+    @Test
     void aFollowerThatIsCatchingUpNeverWaits() {
         pacing.onConfirmation(false);
         pacing.onRequest(3, true);
@@ -44,12 +93,16 @@ class AppendPacingTest {
     }
 
     @Test
-    void theAnnouncedCommitIndexAdvancesOnceInEachInterval() {
+    void theAnnouncedCommitIndexAdvancesOnceInEachBusyIntervalUnlessItIsUrgent() {
         assertThat(pacing.onRequest(3, true)).isEqualTo(3);
-        nanos.addAndGet(INTERVAL_NANOS - 1);
+        nanos.addAndGet(BUSY_INTERVAL_NANOS - 1);
         assertThat(pacing.onRequest(4, true)).isEqualTo(3);
         nanos.incrementAndGet();
         assertThat(pacing.onRequest(5, true)).isEqualTo(5);
+
+        pacing.onProposal(true);
+        nanos.addAndGet(INTERVAL_NANOS);
+        assertThat(pacing.onRequest(6, true)).isEqualTo(6);
     }
 
     @Test
@@ -104,7 +157,7 @@ class AppendPacingTest {
 
             group.node(followers.get(1)).close();
             byte[] next = entry(sent.incrementAndGet());
-            group.node(3 - followers.get(0) - followers.get(1)).propose(next, () -> {});
+            group.node(3 - followers.get(0) - followers.get(1)).propose(next, false, () -> {});
             await().atMost(Duration.ofSeconds(30)).until(() -> {
                 clock.addAndGet(INTERVAL_NANOS);
                 return group.applied(followers.get(0)).contains(ByteBuffer.wrap(next));

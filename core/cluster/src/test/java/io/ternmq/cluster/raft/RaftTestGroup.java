@@ -157,7 +157,7 @@ final class RaftTestGroup implements AutoCloseable {
         await().atMost(PATIENCE).pollInterval(Duration.ofMillis(5)).until(() -> {
             for (RatisNode node : nodes) {
                 if (node.isRunning() && node.division().getInfo().isLeaderReady() && failed.getAndSet(false)) {
-                    node.propose(entry, () -> failed.set(true));
+                    node.propose(entry, false, () -> failed.set(true));
                 }
             }
             return applied.stream().anyMatch(entries -> entries.contains(ByteBuffer.wrap(entry)));

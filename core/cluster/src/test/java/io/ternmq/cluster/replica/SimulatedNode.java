@@ -79,7 +79,7 @@ final class SimulatedNode implements ShardHost {
             replica.open(
                     new Consensus() {
                         @Override
-                        public void propose(byte[] frame) {
+                        public void propose(byte[] frame, boolean isUrgent) {
                             decide(frame);
                         }
 
