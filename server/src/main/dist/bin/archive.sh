@@ -3,12 +3,12 @@
 # server starts without one that cannot be made.
 # shellcheck shell=bash
 
-# After a failure, a server that restarts again and again must not lose half a minute each time.
+# After a failure, a server that restarts again and again must not train each time.
 retry_minutes=60
 # How long tern prepare waits for another launcher that is making the archives.
 other_maker_seconds_max=300
-# The options of a recording. A start waits for its training, which is therefore short.
-training_options=(-Dtern.rehearsal.records=400)
+# With less memory, a training beside the server could get both killed.
+background_mib_min=1536
 
 # Prints a checksum of the jars and the JDK. Java before 25.0.4 does not check an archive's jars, and would run the
 # classes of others. Later versions ignore the archive if a jar's size or time differs. Our own jars count by their
@@ -39,7 +39,7 @@ archive_of() { # role
 
 use_archive() { # role
     if allows_archives && identify_installation && [ -s "$(archive_of "$1")" ]; then
-        options+=(-XX:AOTCache="$(archive_of "$1")" '-Xlog:aot*=off,cds*=off' '-Xlog:aot*=off,cds*=off:stderr')
+        options+=(-XX:AOTCache="$(archive_of "$1")" -Dtern.aot-cache=true '-Xlog:aot*=off,cds*=off' '-Xlog:aot*=off,cds*=off:stderr')
     fi
 }
 
@@ -59,11 +59,6 @@ prepare() {
         echo "tern: nothing to prepare, because TERN_CACHE or the JVM's options rule out an AOT cache." >&2
         return
     fi
-    # Java delays the second compiler for every method that the training has not made hot enough for it.
-    case $user_options in
-        *TieredStopAtLevel*) ;;
-        *) training_options=(-Dtern.rehearsal.records=6000 -XX:CompileThresholdScaling=0.25) ;;
-    esac
     local role deadline=$((SECONDS + other_maker_seconds_max))
     for role in server node; do
         until make_archives "$role" || [ -z "$is_busy" ] || [ "$SECONDS" -ge "$deadline" ]; do
@@ -73,12 +68,40 @@ prepare() {
     done
 }
 
+# A start does not wait for missing archives. Another process makes them, for the next start.
 prepare_for_start() { # role
-    allows_archives || return 0
-    if identify_installation && [ -e "$(failure_of "$1")" ]; then
-        [ -z "$(find "$(failure_of "$1")" -mmin -"$retry_minutes")" ] || return 0
+    allows_archives && mkdir -p "$cds" 2>/dev/null && [ -w "$cds" ] && identify_installation || return 0
+    remove_other_archives
+    ! has_archives "$1" || return 0
+    if [ -n "$(find "$(failure_of "$1")" -mmin -"$retry_minutes" 2>/dev/null)" ]; then
+        echo "tern: starting without an AOT cache: the training run failed; its output is in $(failure_of "$1")" >&2
+    elif [ "$(memory_mib)" -lt "$background_mib_min" ]; then
+        echo "tern: starting without an AOT cache; run 'tern prepare' while the server is stopped" >&2
+    else
+        (TERN_PREPARE_FOR="$1 $$" nice "$BASH" "$home/bin/tern" prepare </dev/null >/dev/null &)
     fi
-    make_archives "$1" || [ -z "$has_tried" ] || echo "tern: starting without an AOT cache: $failure" >&2
+}
+
+# Asks Java, which knows the limit of a container.
+memory_mib() {
+    local bytes
+    bytes=$(JAVA_TOOL_OPTIONS='' JDK_JAVA_OPTIONS='' _JAVA_OPTIONS='' "$java" -XX:+UseSerialGC -XX:MaxRAMPercentage=100 \
+        -XX:+PrintFlagsFinal -version 2>/dev/null | sed -n 's/.* MaxHeapSize *= *\([0-9]*\).*/\1/p')
+    echo $((${bytes:-0} >> 20))
+}
+
+# Ends with the server, and is the first process that Linux kills for a lack of memory.
+prepare_beside() { # role, the server's process id
+    { echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null || true
+    (end_with "$2" >/dev/null 2>&1 &)
+    make_archives "$1" || [ -z "$has_tried" ] || die "cannot prepare fast starts: $failure"
+}
+
+end_with() { # process id
+    while kill -0 "$$"; do
+        kill -0 "$1" || { kill -TERM "$$" && return; }
+        sleep 1 # a shell cannot wait for a process that is not its child
+    done
 }
 
 has_archives() { # role
@@ -102,7 +125,7 @@ make_archives() { # role: server, or node for a server of a cluster
         # shellcheck disable=SC2064 # the signal's name is meant to be expanded now
         trap "abandon_archives $signal \"\$work\"" "$signal"
     done
-    echo "tern: preparing fast starts (once for each version of TernMQ and Java) …" >&2
+    echo "tern: preparing fast starts${TERN_PREPARE_FOR:+ in the background} (once for each version of TernMQ and Java) …" >&2
     has_tried=true
     # In the background, because bash runs no trap until a command in the foreground has ended.
     rehearse "$1" "$work" >"$work/output" 2>&1 </dev/null &
@@ -148,7 +171,7 @@ end_jobs() { # signal
     wait
 }
 
-# Several nodes may be started from one folder at once: one of them makes the archives, the others start without.
+# Several nodes may be started from one folder at once: one of them makes the archives.
 become_maker() {
     local maker=$cds/maker
     if ! ln -s "$$" "$maker" 2>/dev/null; then
@@ -167,6 +190,7 @@ rehearse() { # role, work folder
     local role=$1 work=$2 port ports cluster=() server_pid command_pid= i
     set +eu
     trap 'end_jobs KILL; exit' HUP TERM
+    forget_settings
     port=$(free_port)
     ports=("$port")
     if [ "$role" = node ]; then
@@ -176,7 +200,7 @@ rehearse() { # role, work folder
     fi
     record "$role" "$work" server --data "$work/data" --port "$port" "${cluster[@]}" &
     server_pid=$!
-    for ((i = 0; i < 300; i++)); do
+    for ((i = 0; i < 3000; i++)); do
         [ "$(grep -c ' is ready' "$work/output")" -lt ${#ports[@]} ] || break
         kill -0 "$server_pid" 2>/dev/null || break
         sleep 0.1
@@ -189,7 +213,7 @@ rehearse() { # role, work folder
         assemble command "$work" &
         command_pid=$!
     fi
-    for ((i = 0; i < 600; i++)); do
+    for ((i = 0; i < 3000; i++)); do
         kill -0 "$server_pid" 2>/dev/null || break
         sleep 0.1
     done
@@ -201,8 +225,22 @@ rehearse() { # role, work folder
     end_jobs KILL
 }
 
+# The throwaway server must not take the real one's ports, or reach its registry and its backups.
+forget_settings() {
+    local name
+    for name in ${!TERN_*}; do
+        case $name in
+            TERN_HEAP | TERN_DIRECT | TERN_JAVA_OPTS) ;;
+            *) unset "$name" ;;
+        esac
+    done
+}
+
 record() { # role, work folder, arguments…
-    run_as "$1" -XX:AOTMode=record -XX:AOTConfiguration="$2/$1.recording" "${training_options[@]}" -- "${@:3}"
+    # Java delays the second compiler for every method that the training has not made hot enough for it.
+    local training=(-Dtern.rehearsal.records=6000 -XX:CompileThresholdScaling=0.25)
+    case $user_options in *TieredStopAtLevel*) training=(-Dtern.rehearsal.records=400) ;; esac
+    run_as "$1" -XX:AOTMode=record -XX:AOTConfiguration="$2/$1.recording" "${training[@]}" -- "${@:3}"
 }
 
 assemble() { # role, work folder

@@ -162,6 +162,7 @@ class ArchivesTest {
         variables.put("TERN_JAVA_OPTS", "-XX:TieredStopAtLevel=1"); // the deploy example runs with the defaults
 
         assertThat(shell(directory, variables, "tern --help").succeeds()).contains("server");
+        shell(directory, variables, "tern prepare").succeeds();
         try (Program server = shell(directory, variables, Packages.readmeCommand("server") + " --port 0")) {
             variables.put("TERN_CONNECT", server.awaitServer());
             shell(directory, variables, Packages.readmeCommand("pub")).succeeds();

@@ -1,11 +1,13 @@
 package io.ternmq.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +25,11 @@ class LauncherCacheTest {
             package io.ternmq.server.cli;
 
             class Main {
-                public static void main(String[] arguments) {
+                public static void main(String[] arguments) throws InterruptedException {
                     System.out.println("version NUMBER is ready");
+                    if (System.getenv("TERN_STAYS") != null) {
+                        Thread.currentThread().join();
+                    }
                 }
             }
 
@@ -59,8 +64,9 @@ class LauncherCacheTest {
         for (String name : List.of("made-in", "server-25.0.1.aot", "notes.txt")) {
             Files.writeString(cache.resolve(name), home + "\n");
         }
+        prepareServer();
         assertThat(tern("server", FLAGS).succeeds())
-                .contains("preparing", "version 1", cache.toString())
+                .contains("version 1", cache.toString())
                 .containsPattern("AOTAdapterCaching += false");
         List<String> first = cached();
         assertThat(first).hasSize(3).contains("notes.txt").doesNotContain("server-25.0.1.aot");
@@ -78,28 +84,60 @@ class LauncherCacheTest {
 
         install(2);
         assertThat(tern("version", "").succeeds()).contains("version 2");
-        assertThat(tern("server", "").succeeds()).contains("preparing", "version 2");
+        prepareServer();
         assertThat(cached()).hasSize(3).filteredOn(first::contains).containsExactly("notes.txt");
 
         Path emptied = cache.resolve(cached().getFirst());
         Files.write(emptied, new byte[0]);
-        assertThat(tern("server", "").succeeds()).contains("preparing", "version 2");
+        prepareServer();
         assertThat(emptied).isNotEmptyFile();
     }
 
     @Test
-    void aFailedTrainingFailsPrepareAndDelaysOnlyOneStartAnHour() throws IOException {
+    void aFailedTrainingFailsPrepareAndIsNotRepeatedByTheNextStart() throws IOException {
         String invalid = "-XX:+NoSuchOption";
         assertThat(tern("prepare", invalid).fails()).contains("cannot prepare", cache.toString());
         Path failure = cache.resolve(cached().getFirst());
         assertThat(failure).content().contains("NoSuchOption");
-        assertThat(tern("server", "").succeeds()).doesNotContain("preparing");
-
-        Files.setLastModifiedTime(failure, FileTime.fromMillis(0));
-        assertThat(tern("server", invalid).fails()).contains("starting without an AOT cache");
+        assertThat(tern("server", "").succeeds())
+                .contains("starting without an AOT cache", failure.toString())
+                .doesNotContain("preparing");
 
         variables.put("TERN_CACHE", failure.resolve("below a file").toString());
         assertThat(tern("prepare", "").fails()).contains("not writable");
+    }
+
+    /** In the soak, because a busy machine starves a training of low priority. */
+    @Test
+    @Tag("soak")
+    void aStartRepeatsAnOldFailedTrainingInTheBackground() throws IOException {
+        var _ = tern("prepare", "-XX:+NoSuchOption").fails();
+        Path failure = cache.resolve(cached().getFirst());
+        Files.setLastModifiedTime(failure, FileTime.fromMillis(0));
+
+        assertThat(serveUntilPrepared()).contains("in the background").doesNotContain(cache.toString());
+        assertThat(failure).doesNotExist();
+        assertThat(tern("server", FLAGS).succeeds()).contains(cache.toString()).doesNotContain("preparing");
+    }
+
+    /** Runs the training that a start begins, but at the normal priority. */
+    private void prepareServer() throws IOException {
+        variables.put("TERN_PREPARE_FOR", "server " + ProcessHandle.current().pid());
+        assertThat(tern("prepare", "").succeeds()).contains("preparing");
+        variables.remove("TERN_PREPARE_FOR");
+    }
+
+    /** The training ends only because it does not get the server's variables. Returns the server's output. */
+    private String serveUntilPrepared() throws IOException {
+        variables.put("TERN_STAYS", "true");
+        try (Program server = tern("server", FLAGS)) {
+            var _ = server.awaitOutput("(is ready)");
+            var _ = server.awaitOutput("(preparing)");
+            await().atMost(Duration.ofMinutes(10)).until(() -> !cached().contains("maker"));
+            return server.output();
+        } finally {
+            variables.remove("TERN_STAYS");
+        }
     }
 
     /** Every version's jar has the same name, size and time. */

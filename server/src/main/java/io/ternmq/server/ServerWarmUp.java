@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 /**
  * Starts and stops a throwaway server on an empty directory and free loopback ports, so that all classes are loaded
  * before this node becomes leader. This cuts the clients' wait at failover from a second or more to about 100 ms.
+ * An AOT cache does the same, so a node that has one starts without the warm-up.
  */
 final class ServerWarmUp {
     /** The rehearsal creates a log with its indexes. A node must start without it if they may not fit. */
@@ -26,7 +27,7 @@ final class ServerWarmUp {
         Path directory = cluster.resolve("rehearsal");
         delete(directory);
         OwnerOnly.createDirectories(cluster);
-        if (cluster.toFile().getUsableSpace() >= FREE_BYTES_MIN) {
+        if (!Boolean.getBoolean("tern.aot-cache") && cluster.toFile().getUsableSpace() >= FREE_BYTES_MIN) {
             OwnerOnly.createDirectories(directory);
             TernServer.startUnmonitored(WarmUpSettings.of(serverConfig, directory))
                     .close();

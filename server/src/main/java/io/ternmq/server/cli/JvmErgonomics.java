@@ -87,7 +87,7 @@ public final class JvmErgonomics {
         // Half of the spare memory is for G1's own tables, and half for more direct memory.
         boolean hasMemory = isServer && heapMib >= LARGE_HEAP_MIB_MIN && spareMib >= heapMib / 4;
         boolean isLarge = hasMemory && cores >= LARGE_CORES_MIN;
-        // Ratis keeps recent entries on the heap for so long that the serial collector needs regular full collections.
+        // Ratis keeps recent entries on the heap for so long that the serial collector would promote them all.
         boolean isNodeWithRoom = hasMemory && role.equals("node") && cores > 1;
         List<String> options = new ArrayList<>(collector(isLarge || isNodeWithRoom));
         boolean isSerial = options.isEmpty();

@@ -27,7 +27,7 @@ public final class Rehearsal {
 
     /** @param arguments the broker port of a server, or of each node of a cluster, that has no other purpose */
     public static void main(String[] arguments) throws InterruptedException {
-        // A first start waits for this program, which must therefore end even if a step hangs or throws.
+        // The launcher waits for this program, which must therefore end even if a step hangs or throws.
         var _ = Thread.ofPlatform().start(() -> rehearseEach(arguments)).join(DURATION_MAX);
         System.exit(0);
     }
