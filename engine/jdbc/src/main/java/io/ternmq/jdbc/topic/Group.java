@@ -59,7 +59,7 @@ public record Group(int id, String name, int attempts, Map<String, String> attri
             return RetryPolicy.CLASSIC;
         }
         List<Long> numbers =
-                Stream.of(text.split(",|\\.\\.|\\*")).map(Long::valueOf).toList();
+                Stream.of(text.split(",|\\.\\.|\\*", -1)).map(Long::valueOf).toList();
         return text.contains("*")
                 ? new RetryPolicy.Exponential(numbers.get(0), numbers.get(1), numbers.get(2))
                 : new RetryPolicy.Custom(numbers);

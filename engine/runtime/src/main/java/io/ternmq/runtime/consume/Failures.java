@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -44,7 +43,7 @@ final class Failures {
      * that it shares with others, but tried alone. That costs one more call in its whole life, even in an outage.
      */
     static <T> void settle(List<T> messages, Ordering ordering, Throwable failure, Outcomes<T> outcomes) {
-        Map<Throwable, Integer> shares = new IdentityHashMap<>();
+        var shares = new IdentityHashMap<Throwable, Integer>();
         messages.forEach(each -> of(outcomes.stored(each), failure).ifPresent(it -> shares.merge(it, 1, Integer::sum)));
         Set<String> failedKeys = new HashSet<>(); // the handler has skipped their later messages
         Set<String> stoppedKeys = new HashSet<>(); // they have a message that will come again
