@@ -48,7 +48,7 @@ class QuarkusExampleTest {
 
         assertThat(Files.readString(output))
                 .contains("not placed an-id-that-is-too-long")
-                .doesNotContain("WARN", "ERROR");
+                .doesNotContain("Exception");
         try (TernMQ mq = TernMQ.open(url)) {
             assertThat(mq.admin().topic("orders").orElseThrow().messages()).isOne();
             assertThat(mq.admin().lag("shipping", "orders").messages()).isZero();

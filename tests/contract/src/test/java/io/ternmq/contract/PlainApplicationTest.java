@@ -2,6 +2,8 @@ package io.ternmq.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ternmq.jdbc.server.DatabaseKind;
+import io.ternmq.jdbc.server.DatabaseServer;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -13,8 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -123,6 +127,38 @@ class PlainApplicationTest {
 
         assertThat(run(List.of("-cp", libraries + File.pathSeparator + classes, "shop.Main", SERVER.address())))
                 .contains("handled after main");
+    }
+
+    @Tag("slow")
+    @Test
+    void aDatabaseQueueSendsAndConsumesWithoutTheLibrariesOfTheOtherEngines() throws IOException, InterruptedException {
+        String libraries = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .filter(entry -> !entry.matches(".*(agrona|netty|engine.embedded|engine.client).*"))
+                .collect(Collectors.joining(File.pathSeparator));
+        compile(List.of("--class-path", libraries), List.of(source("Main.java", """
+            package shop;
+
+            import io.ternmq.Message;
+            import io.ternmq.TernMQ;
+            import java.time.Duration;
+            import java.util.concurrent.CompletableFuture;
+
+            final class Main {
+                public static void main(String[] address) {
+                    try (TernMQ mq = TernMQ.at(address[0]).set("prefix", "plain_").open()) {
+                        var text = new CompletableFuture<String>();
+                        mq.producer().timeout(Duration.ofSeconds(30)).open().send(
+                                Message.to("jobs").orderingGroup("k").expireAfter(Duration.ofHours(1)).body("x"));
+                        mq.consumer("workers").on("jobs", job -> text.complete(job.text())).start();
+                        System.out.println("handled " + text.join());
+                    }
+                }
+            }
+            """)));
+        String url = DatabaseServer.shared(DatabaseKind.POSTGRESQL).url();
+
+        assertThat(run(List.of("-cp", libraries + File.pathSeparator + classes, "shop.Main", url)))
+                .contains("handled x");
     }
 
     @Test

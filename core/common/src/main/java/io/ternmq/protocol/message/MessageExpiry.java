@@ -27,7 +27,7 @@ public final class MessageExpiry {
 
     /** Returns the epoch milliseconds in the property's value; {@link #NEVER} if it is missing or malformed. */
     public static long expiresAtMs(@Nullable String value) {
-        return MessageProperties.number(value, NEVER);
+        return timeMs(value, NEVER);
     }
 
     /** Returns the record's expiry time. Only the properties of a record that has one are read. */
@@ -47,7 +47,7 @@ public final class MessageExpiry {
 
     /** @throws MalformedMessageException unless a sender's value of the property is a time */
     public static void check(String value) {
-        if (MessageProperties.number(value, -1) < 0) {
+        if (timeMs(value, -1) < 0) {
             throw new MalformedMessageException(
                     PropertyNames.EXPIRES_AT_MS, "'" + value + "'", "milliseconds since 1970");
         }
@@ -60,5 +60,14 @@ public final class MessageExpiry {
      */
     public static long startMs(long wantedMs, long nowMs, long waitMsMax) {
         return waitMsMax == 0 ? wantedMs : Math.min(wantedMs, nowMs + waitMsMax);
+    }
+
+    /** {@link MessageProperties} would do this, but cannot be loaded without Agrona, which a database queue lacks. */
+    private static long timeMs(@Nullable String value, long otherwise) {
+        try {
+            return value == null ? otherwise : Long.parseLong(value);
+        } catch (NumberFormatException e) {
+            return otherwise;
+        }
     }
 }
