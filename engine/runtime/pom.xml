@@ -38,6 +38,13 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Only for definitions in files. Spring Boot's starter and the command line have it. -->
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+      <version>${snakeyaml.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

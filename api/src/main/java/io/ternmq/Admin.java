@@ -485,6 +485,60 @@ public interface Admin {
     }
 
     /**
+     * Makes the queue match what a starting application needs, and never deletes a message. A change that would is left
+     * out, and logged. Topics and groups that leave the definitions stay.
+     *
+     * <p>A schedule that leaves them is deleted once no instance with other definitions runs. Until then, only the
+     * instances with the newest definitions change existing entries. A background thread checks that every 30 seconds. If
+     * the queue is unavailable, this method returns, and that thread applies the definitions later.
+     *
+     * @param application the owner, unless the definitions name one
+     * @param definitions the same in all instances of one version of the application
+     * @return to be closed when the application stops
+     * @throws InvalidRequestException if a definition is invalid or belongs to another owner, or a right is missing
+     * @throws IllegalArgumentException if the definitions {@linkplain Definitions#pruning prune}
+     * @throws UnsupportedException if a server's upgrade to version 0.7 is not finalized
+     */
+    default Declaration declare(String application, Definitions definitions) {
+        throw unsupported("declare");
+    }
+
+    /**
+     * Returns what {@link #apply(Definitions, long)} would do, and changes nothing.
+     *
+     * @param definitions the wanted state
+     * @return the changes
+     * @throws InvalidRequestException if applying them would be rejected
+     */
+    default DefinitionChanges plan(Definitions definitions) {
+        throw unsupported("plan");
+    }
+
+    /**
+     * Like {@link #apply(Definitions, long)}, for changes that delete no message.
+     *
+     * @param definitions the wanted state
+     * @return the changes that were made
+     */
+    default DefinitionChanges apply(Definitions definitions) {
+        return apply(definitions, 0);
+    }
+
+    /**
+     * Makes the queue match definitions, as {@code tern apply} does. Checks all of them before the first change. If it
+     * fails later, the earlier changes stay, and another call continues.
+     *
+     * @param definitions the wanted state
+     * @param messagesMax how many messages the changes may delete together; 0 or more
+     * @return the changes that were made
+     * @throws InvalidRequestException if a definition is invalid or belongs to another owner, a right is missing, or more
+     *     messages would be deleted
+     */
+    default DefinitionChanges apply(Definitions definitions, long messagesMax) {
+        throw unsupported("apply");
+    }
+
+    /**
      * Returns the API for recurring messages.
      *
      * @return the schedule operations

@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Users, grants and tokens. A change is in effect by the time the operation returns. */
 public interface AccountAdmin {
+
+    /** See {@link #changedCredentials}. */
+    String PREVIOUS_SECRET = "previous secret";
     /** Returns all users, sorted by name. */
     @Requires(Role.ADMIN)
     List<AccountView> list();
@@ -13,6 +16,11 @@ public interface AccountAdmin {
     /** Returns a user. The caller needs the admin role, unless the caller asks for their own account. */
     @Requires(Role.APPLICATION)
     AccountView get(String name);
+
+    @Requires(Role.APPLICATION)
+    default CallerView caller() {
+        throw AdminException.unsupported("describing the caller");
+    }
 
     /** Creates or updates a user. The first user must be an administrator, and one administrator must remain. */
     @Audited(
@@ -23,7 +31,7 @@ public interface AccountAdmin {
 
     /**
      * Returns which of {@code password} and {@code secret} a {@link #put} would change. Throws if the change is invalid
-     * in itself. Changes nothing.
+     * in itself. Changes nothing. A secret that is being rotated out is reported as {@link #PREVIOUS_SECRET}.
      */
     @Requires(Role.ADMIN)
     List<String> changedCredentials(String name, AccountChange change);

@@ -16,6 +16,9 @@ public final class AdminException extends RuntimeException {
     /** The error code used when only some shards have applied a change. */
     public static final String PARTLY_DONE = "partly-done";
 
+    /** The code of a request or document that is wrong in itself, whatever the queue holds. */
+    public static final String INVALID_VALUE = "invalid";
+
     /** The code of a deletion that is only for something unused. */
     public static final String IN_USE = "in-use";
 
@@ -55,7 +58,7 @@ public final class AdminException extends RuntimeException {
 
     /** Returns the rejection of one field of a request or a document. */
     public static AdminException invalidValue(String field, Object value, String expected) {
-        return new AdminException(Kind.INVALID, "invalid", field + ": " + value + " (expected: " + expected + ")");
+        return new AdminException(Kind.INVALID, INVALID_VALUE, field + ": " + value + " (expected: " + expected + ")");
     }
 
     /** Returns a field's value, or throws if it is null or empty. */
@@ -88,6 +91,18 @@ public final class AdminException extends RuntimeException {
             return Optional.of(lookup.get());
         } catch (AdminException rejection) {
             if (rejection.kind != Kind.NOT_FOUND) {
+                throw rejection;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the result of a call; empty if the engine, or the server's version, lacks the operation. */
+    public static <T> Optional<T> ifSupported(Supplier<T> call) {
+        try {
+            return Optional.of(call.get());
+        } catch (AdminException rejection) {
+            if (!rejection.isUnsupported()) {
                 throw rejection;
             }
             return Optional.empty();

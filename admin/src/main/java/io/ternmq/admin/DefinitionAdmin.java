@@ -2,6 +2,7 @@ package io.ternmq.admin;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -24,8 +25,113 @@ public interface DefinitionAdmin {
     @Audited(value = "definitions import", parameters = "subject")
     Imported load(Document document);
 
-    /** Throws if {@link #load} would reject one of the topics, groups or schedules. Changes nothing. */
+    /** Throws if {@link #load} would reject one of the topics, groups or schedules, or skip a rule for its metric.
+     * Changes nothing. */
     void check(Document document);
+
+    /**
+     * Returns the entries that have an owner, as far as the caller may see them. An entry loses its owner when it is
+     * deleted.
+     */
+    @Requires(Role.ADMIN)
+    List<Owned> owners();
+
+    /**
+     * Gives entries an owner. Needs the right to change each. Throws if one has got an owner that its claim does not
+     * name, and ignores a topic, group or schedule that does not exist.
+     *
+     * @param owner null to leave them without one
+     */
+    @Audited(
+            value = "definitions own",
+            parameters = {"subject", "what"})
+    @Requires(Role.ADMIN)
+    void own(@Nullable String owner, List<Claim> claims);
+
+    /** Throws unless the caller has the right that the command for each of these changes needs. Changes nothing. */
+    @Requires(Role.ADMIN)
+    default void authorize(List<Intent> changes) {}
+
+    /**
+     * Throws if the queue has no room for so many more. Changes nothing.
+     *
+     * @param partitions counted over all shards
+     */
+    void checkCapacity(int topics, int partitions, int groups);
+
+    /**
+     * Records, for two minutes, that an instance of an application runs with a revision of its definitions. Returns the
+     * revisions of the owner's running instances, in the order in which they were first announced.
+     *
+     * @param revision null if the instance stops
+     */
+    @Requires(Role.OPERATOR)
+    List<String> announce(String owner, String instance, @Nullable String revision);
+
+    /** The kinds of entries, in the order in which they are stored. */
+    enum Kind {
+        GROUP,
+        TOPIC,
+        SCHEDULE,
+        ALERT_CHANNEL,
+        ALERT_RULE,
+        USER,
+        QUOTA;
+
+        /** Returns a name such as {@code alert rule}. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        }
+
+        /** Returns a name as {@link NameEscaping} stores it, which is the form in the records below. */
+        public String stored(String name) {
+            return switch (this) {
+                case TOPIC -> NameEscaping.escape(name);
+                case GROUP -> NameEscaping.escapeGroup(name);
+                default -> name;
+            };
+        }
+
+        /** Returns a name in either form as an export has it. */
+        public String shown(String name) {
+            return switch (this) {
+                case TOPIC -> NameEscaping.unescape(stored(name));
+                case GROUP -> NameEscaping.unescapeGroup(stored(name));
+                default -> name;
+            };
+        }
+    }
+
+    enum Action {
+        CREATE,
+        UPDATE,
+        DELETE
+    }
+
+    record Owned(Kind kind, String name, String owner) {}
+
+    /** @param previous the owner from whom the entry is taken; null for none */
+    record Claim(Kind kind, String name, @Nullable String previous) {
+        public boolean isFree(@Nullable String current, @Nullable String owner) {
+            return current == null || current.equals(previous) || current.equals(owner);
+        }
+
+        /** Throws unless the entry, which now has the current owner, may get the new one. */
+        public void requireFree(@Nullable String current, @Nullable String owner) {
+            if (!isFree(current, owner)) {
+                throw AdminException.invalid(this + ": owner: " + current
+                        + ", since the plan was made (expected: no other run at the same time)");
+            }
+        }
+
+        @Override
+        public String toString() {
+            return kind.label() + " " + kind.shown(name);
+        }
+    }
+
+    /** @param topics those that a group is declared for, or the one that a schedule sends to */
+    record Intent(Action action, Kind kind, String name, List<String> topics) {}
 
     record Document(
             int version,
@@ -105,7 +211,16 @@ public interface DefinitionAdmin {
             @Nullable Boolean ordered,
             @Nullable Integer retriesMax,
             @Nullable List<Long> retryDelaysMs,
-            @Nullable Map<String, String> attributes) {}
+            @Nullable Map<String, String> attributes) {
+
+        /** Returns null if the delays are left out. */
+        public GroupAdmin.@Nullable Backoff retryDelays() {
+            if (retryDelaysMs == null) {
+                return null;
+            }
+            return retryDelaysMs.isEmpty() ? GroupAdmin.Backoff.CLASSIC : GroupAdmin.Backoff.of(retryDelaysMs);
+        }
+    }
     /**
      * The result of an import, as counts per kind.
      *

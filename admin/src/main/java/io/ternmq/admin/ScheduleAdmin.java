@@ -63,7 +63,13 @@ public interface ScheduleAdmin {
             @Nullable Boolean paused,
             @Name String topic,
             Map<String, String> properties,
-            byte[] body) {}
+            byte[] body) {
+
+        /** Returns a copy that neither pauses nor resumes an existing schedule. */
+        public Schedule keepingPause() {
+            return new Schedule(name, cron, everyMs, startMs, missed, null, topic, properties, body);
+        }
+    }
 
     /**
      * @param next the next fire times; empty while it is paused

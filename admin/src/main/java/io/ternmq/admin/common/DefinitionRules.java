@@ -3,6 +3,7 @@ package io.ternmq.admin.common;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.DefinitionAdmin;
 import io.ternmq.admin.GroupAdmin;
+import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.ScheduleAdmin;
 import io.ternmq.admin.TopicAdmin;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -22,11 +24,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record DefinitionRules(
         Storage storage,
+        OwnerStorage ownerStorage,
         Supplier<List<ScheduleAdmin.Status>> schedules,
         Consumer<List<ScheduleAdmin.Schedule>> checkSchedules,
         Consumer<ScheduleAdmin.Schedule> putSchedule)
         implements DefinitionAdmin {
     private static final int READ_WRITE = 6;
+    private static final Pattern NAME = Pattern.compile("[^\\p{Cc}/]{1,100}");
     private static final String NO_ALERTS = ": alerts need a server";
 
     /** An engine's topics and groups. */
@@ -44,6 +48,61 @@ public record DefinitionRules(
 
         /** Stores the definitions as {@link #merged} returns them, or none of them if one is rejected. */
         void put(List<TopicDefinition> topics, List<GroupDefinition> groups);
+
+        /** See {@link DefinitionAdmin#checkCapacity}. */
+        void checkCapacity(int topics, int partitions, int groups);
+    }
+
+    /** An engine's part of the operations with the same names, whose arguments have been checked. */
+    public interface OwnerStorage {
+        List<Owned> owners();
+
+        void own(@Nullable String owner, List<Claim> claims);
+
+        List<String> announce(String owner, String instance, @Nullable String revision);
+    }
+
+    /** Throws unless the text can be the name of an owner, an instance or a revision. */
+    public static void checkName(String field, String name) {
+        if (!NAME.matcher(name).matches() || !name.equals(name.strip())) {
+            throw AdminException.invalidValue(
+                    field, "'" + name + "'", "1 to 100 characters, without / and without spaces around them");
+        }
+    }
+
+    @Override
+    public List<Owned> owners() {
+        return ownerStorage.owners();
+    }
+
+    @Override
+    public void own(@Nullable String owner, List<Claim> claims) {
+        if (owner != null) {
+            checkName("owner", owner);
+        }
+        claims.stream()
+                .filter(claim -> claim.name().isEmpty() || claim.name().length() > NameEscaping.STORED_CHARS_MAX)
+                .findFirst()
+                .ifPresent(claim -> {
+                    throw AdminException.invalidValue(
+                            "name", claim.name().length() + " characters", "that of an entry");
+                });
+        ownerStorage.own(owner, claims);
+    }
+
+    @Override
+    public void checkCapacity(int topics, int partitions, int groups) {
+        storage.checkCapacity(topics, partitions, groups);
+    }
+
+    @Override
+    public List<String> announce(String owner, String instance, @Nullable String revision) {
+        checkName("owner", owner);
+        checkName("instance", instance);
+        if (revision != null) {
+            checkName("revision", revision);
+        }
+        return ownerStorage.announce(owner, instance, revision);
     }
 
     @Override
@@ -149,16 +208,7 @@ public record DefinitionRules(
         if (isPaused != Boolean.TRUE.equals(current.paused())) {
             skipped.add(stays("schedule " + schedule.name(), !isPaused));
         }
-        return new ScheduleAdmin.Schedule(
-                schedule.name(),
-                schedule.cron(),
-                schedule.everyMs(),
-                schedule.startMs(),
-                schedule.missed(),
-                null,
-                schedule.topic(),
-                schedule.properties(),
-                schedule.body());
+        return schedule.keepingPause();
     }
 
     private static String stays(String subject, boolean isPaused) {
@@ -203,7 +253,6 @@ public record DefinitionRules(
      * @param base its current settings, or else the engine's defaults
      */
     public static GroupAdmin.Settings merged(GroupDefinition group, GroupAdmin.Settings base) {
-        List<Long> delaysMs = group.retryDelaysMs();
         return new GroupAdmin.Settings(
                 group.name(),
                 Objects.requireNonNullElse(group.consumeEnabled(), base.consumeEnabled()),
@@ -213,9 +262,7 @@ public record DefinitionRules(
                 Objects.requireNonNullElse(group.retriesMax(), base.retriesMax()),
                 base.notifyMembers(),
                 merged(base.attributes(), group.attributes()),
-                delaysMs == null
-                        ? base.retryDelays()
-                        : delaysMs.isEmpty() ? GroupAdmin.Backoff.CLASSIC : GroupAdmin.Backoff.of(delaysMs));
+                Objects.requireNonNullElse(group.retryDelays(), base.retryDelays()));
     }
 
     private static Map<String, String> merged(Map<String, String> current, @Nullable Map<String, String> imported) {

@@ -386,6 +386,13 @@ public enum LimitKind {
             Size.fixed(8),
             "Further backups are rejected.",
             "wait for a backup to end; an abandoned one ends after 5 minutes"),
+    DECLARING_INSTANCES(
+            Effect.REJECTS_CLIENT,
+            Unit.COUNT,
+            "running instances that declare definitions, of one user or one database",
+            Size.fixed(2_000),
+            "Further instances start without applying their definitions, and keep trying.",
+            "give each application a user of its own, or use 'tern apply'"),
     ALERT_DEFINITIONS(
             Effect.REJECTS_CLIENT,
             Unit.COUNT,

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -22,6 +23,12 @@ import org.jspecify.annotations.Nullable;
  * prints in English and Chinese. Forms that countries read differently, such as 01/02/2026, are not among them.
  */
 public final class InstantText {
+
+    private static final Pattern EPOCH_MILLIS = Pattern.compile("\\d{1,15}");
+
+    /** Far beyond any practical use, and far below the point where a count of milliseconds overflows. */
+    private static final int FIELD_YEARS_MAX = 100_000;
+
     private static final int CHARS_MAX = 100;
     private static final int NANO_DIGITS = 9;
     private static final int HALF_DAY_HOURS = 12;
@@ -64,6 +71,31 @@ public final class InstantText {
 
     private static Pattern form(String regex) {
         return Pattern.compile(regex, Pattern.CASE_INSENSITIVE);
+    }
+
+    /** Parses a field of a request or a definition: a date with a time zone, or epoch milliseconds; returns null for anything else. */
+    public static @Nullable Instant ofField(String text) {
+        if (EPOCH_MILLIS.matcher(text).matches()) {
+            return Instant.ofEpochMilli(Long.parseLong(text));
+        }
+        try {
+            // an unescaped plus in a time zone offset arrives as a space
+            OffsetDateTime time = OffsetDateTime.parse(text.replace(' ', '+'));
+            return Math.abs(time.getYear()) <= FIELD_YEARS_MAX ? time.toInstant() : null;
+        } catch (DateTimeException notIso) {
+            return typedInstant(text);
+        }
+    }
+
+    private static @Nullable Instant typedInstant(String text) {
+        try {
+            // The caller's zone is unknown, and the server's would be a guess.
+            return parse(text, null)
+                    .or(() -> parse(text.replaceFirst(" (?=\\d\\d(:?\\d\\d)?$)", "+"), null))
+                    .orElse(null);
+        } catch (IllegalArgumentException ambiguous) {
+            return null;
+        }
     }
 
     /**

@@ -29,6 +29,10 @@ public final class PurgeConfirmation {
         return !asksOnTerminal(context) || ask(context, "Delete " + what + " permanently?", "nothing was deleted");
     }
 
+    public boolean isSkipped() {
+        return yes;
+    }
+
     public boolean asksOnTerminal(CommandContext context) {
         return !yes && context.console().terminal();
     }

@@ -1,16 +1,15 @@
 package io.ternmq.cli.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ternmq.admin.definition.DefinitionValues;
 import io.ternmq.client.json.JsonText;
+import io.ternmq.runtime.definition.YamlTrees;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class YamlTextTest {
     private static final List<String> PIECES = List.of(
@@ -50,12 +49,13 @@ class YamlTextTest {
     void anyTextsSurviveTheWayToYamlAndBack() {
         for (int seed = 0; seed < 1_000; seed++) {
             var random = new Random(seed);
-            String json =
-                    JsonText.line(Map.of("list", List.of(text(random), Map.of("k" + text(random), text(random)))));
+            Object tree = Map.of("list", List.of(text(random), Map.of("k" + text(random), text(random))));
+            String json = JsonText.line(tree);
 
-            assertThat(YamlText.toJson(YamlText.fromJson(json), "body"))
+            assertThat(DefinitionValues.json(
+                            new YamlTrees().parse(YamlText.fromJson(json)).getFirst()))
                     .as("seed %d", seed)
-                    .isEqualTo(json);
+                    .isEqualTo(DefinitionValues.json(tree));
         }
     }
 
@@ -63,37 +63,5 @@ class YamlTextTest {
         return random.ints(random.nextInt(4), 0, PIECES.size())
                 .mapToObj(PIECES::get)
                 .collect(Collectors.joining());
-    }
-
-    @Test
-    void scalarsStayAsTypedAndKeepTheirTypeOnlyInABody() {
-        String yaml = """
-                ---
-                base: &base {name: no, count: 010}
-                other:
-                  <<: *base
-                  body: {price: 1.10, zip: '007', paid: true, country: NO}
-                ---
-                """;
-
-        assertThat(YamlText.toJson(yaml, "body"))
-                .startsWith("{\"base\":{\"name\":\"no\",\"count\":\"010\"},\"other\":{")
-                .contains("\"body\":{\"price\":1.10,\"zip\":\"007\",\"paid\":true,\"country\":\"NO\"}")
-                .doesNotContain("<<");
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            a: 1/a: 2        | line 2: a repeated
-            a: &a [*a]       | too deep
-            a: !secret       | begins with !
-            a: 1/---/b: 2    | documents: 2
-            '# nothing'      | documents: 0
-            a: [1/b: 2       | line 2
-            """)
-    void whatCouldBeMisreadIsRejected(String lines, String error) {
-        assertThatThrownBy(() -> YamlText.toJson(lines.replace('/', '\n'), "body"))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining(error);
     }
 }

@@ -4,7 +4,6 @@ import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AlertAdmin;
 import io.ternmq.admin.Capability;
-import io.ternmq.admin.DefinitionAdmin;
 import io.ternmq.admin.common.SingleShardAdmin;
 import io.ternmq.node.admin.AdminCaller;
 import io.ternmq.protocol.access.Principal;
@@ -22,9 +21,6 @@ final class EmbeddedServerAdmin extends SingleShardAdmin {
 
     private static final AdminCaller APPLICATION = new AdminCaller(Principal.OWNER, EmbeddedClient.HOST, "application");
 
-    /** The admin areas that need the alert module, which is present only with a console. */
-    private static final Set<Class<?>> CONSOLE_AREAS = Set.of(AlertAdmin.class, DefinitionAdmin.class);
-
     private final EmbeddedNode node;
 
     EmbeddedServerAdmin(EmbeddedNode node) {
@@ -34,7 +30,7 @@ final class EmbeddedServerAdmin extends SingleShardAdmin {
 
     @Override
     protected @Nullable Object invoke(AdminCall call) {
-        if (CONSOLE_AREAS.contains(call.operation().area().getReturnType())) {
+        if (call.operation().area().getReturnType() == AlertAdmin.class) { // only a console has that module
             throw AdminException.unsupported("operation: " + call + " (expected: on a server, or through a console)");
         }
         return Awaiting.get(node.admin().submit(APPLICATION, admin -> Optional.ofNullable(call.applyTo(admin))))
@@ -44,11 +40,6 @@ final class EmbeddedServerAdmin extends SingleShardAdmin {
     @Override
     public Set<Capability> capabilities() {
         return EnumSet.complementOf(EnumSet.of(
-                Capability.ALERTS,
-                Capability.DEFINITIONS,
-                Capability.HISTORY,
-                Capability.MQTT,
-                Capability.CLUSTER,
-                Capability.SCHEMAS));
+                Capability.ALERTS, Capability.HISTORY, Capability.MQTT, Capability.CLUSTER, Capability.SCHEMAS));
     }
 }

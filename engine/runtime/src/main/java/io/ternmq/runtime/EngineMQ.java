@@ -334,7 +334,7 @@ public final class EngineMQ implements TernMQ {
 
     @Override
     public Admin admin() {
-        return new TranslatedAdmin(engine, converters, outbox);
+        return new TranslatedAdmin(engine, converters, outbox, closers::add);
     }
 
     @Override

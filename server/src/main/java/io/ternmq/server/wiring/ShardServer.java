@@ -9,7 +9,6 @@ import io.ternmq.broker.admin.ShardCountRecorder;
 import io.ternmq.broker.core.Broker;
 import io.ternmq.broker.forward.Forwarder;
 import io.ternmq.broker.request.CommittedReplies;
-import io.ternmq.http.api.InitialDefinitions;
 import io.ternmq.node.AbandonedGroups;
 import io.ternmq.node.FindConsumedTopics;
 import io.ternmq.node.FindOtherGroups;
@@ -202,10 +201,7 @@ public final class ShardServer implements AutoCloseable {
 
     public static void readDefinitions(String file, ServerAdmin owner) {
         try {
-            if (!file.isEmpty()
-                    && InitialDefinitions.importIfEmpty(
-                            Path.of(file),
-                            EscapingAdmin.of(owner).shard(owner.shards().get(0)))) {
+            if (!file.isEmpty() && InitialDefinitions.importIfEmpty(Path.of(file), EscapingAdmin.of(owner))) {
                 LOG.info("Imported the definitions from {}", file);
             }
         } catch (IllegalArgumentException invalid) {

@@ -89,6 +89,7 @@ final class HttpContract {
             List.of("GET", "history?of=a&topic=b", "", "of"),
             List.of("POST", "definitions", "{\"version\":1,\"topics\":[{\"partitions\":4}]}", "name"),
             List.of("POST", "definitions", "{\"groups\":[{}]}", "name"),
+            List.of("POST", "definitions", "{\"groups\":[],\"groups\":[]}", "groups"),
             List.of("POST", "definitions", "{\"schedules\":[null]}", "schedules.[0]"),
             List.of("PUT", "schedules/s", "{\"cron\":\"0 8 * * *\",\"start\":\"2030-06-01T00:00:00Z\"}", "start"),
             List.of("PUT", "schedules/s", "{\"every\":\"1d\",\"timeZone\":\"Europe/Berlin\"}", "timeZone"),
@@ -511,6 +512,19 @@ final class HttpContract {
         }
         assertThat(api.json("POST", "definitions/apply", document).get("changes"))
                 .isEmpty();
+        String owned = "{\"owner\":\"web\",\"topics\":%s}";
+        api.text("POST", "definitions/apply", owned.formatted("[{\"name\":\"owned\"}]"));
+        api.text("POST", "topics/owned/messages", "{\"body\":\"\"}");
+        String none = owned.formatted("null");
+        await().atMost(PATIENCE)
+                .until(() -> api.json("POST", "definitions/apply?prune&preview", none)
+                                .get("messages")
+                                .asInt()
+                        == 1);
+        assertThat(api.send("POST", "definitions/apply?prune", none).body()).contains("delete 1 messages");
+        assertThat(api.json("POST", "definitions/apply?prune&messages-max=1", none)
+                        .findValuesAsText("name"))
+                .containsExactly("owned");
         String reference = "{\"users\":[{\"name\":\"shop\",\"password\":\"${env:PASSWORD}\"}]}";
         assertThat(api.send("POST", "definitions/apply", reference).body()).contains("a reference");
     }

@@ -138,6 +138,7 @@ function changeLine({ action, kind, name, fields, deletes }) {
 }
 
 function importDefinitions() {
+  let messagesMax = 0;
   ask({
     title: t('Import definitions'),
     text: t('Creates or updates each entry of the document, including alert rules, channels and users. You see the changes first.'),
@@ -145,15 +146,16 @@ function importDefinitions() {
     fields: [{ name: 'document', type: 'textarea', rows: 14, isRequired: true, label: t('Exported definitions (JSON)') }],
     action: t('Show the changes'),
     async review({ document }) {
-      const { changes, notes } = await postText('definitions/apply', document, { preview: true });
+      const { changes, notes, messages } = await postText('definitions/apply', document, { preview: true });
+      messagesMax = messages;
       return {
-        id: JSON.stringify(changes.map(({ deletes, ...change }) => change)),
+        id: JSON.stringify([messages, changes.map(({ deletes, ...change }) => change)]),
         show: () => [changes.length > 0 ? h('ul', changes.map(changeLine)) : t('The server already matches the document.'), notes.map((note) => h('p', note))],
         action: t('Import {n} change{n:s}', { n: changes.length }),
       };
     },
     async submit({ document }) {
-      const { changes } = await postText('definitions/apply', document);
+      const { changes } = await postText('definitions/apply', document, { 'messages-max': messagesMax });
       say(t('Imported {n} change{n:s}', { n: changes.length }));
     },
   });

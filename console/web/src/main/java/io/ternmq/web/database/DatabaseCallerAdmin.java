@@ -4,6 +4,9 @@ import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.Capability;
+import io.ternmq.admin.DefinitionAdmin;
+import io.ternmq.admin.DefinitionAdmin.Claim;
+import io.ternmq.admin.DefinitionAdmin.Kind;
 import io.ternmq.admin.ForwardingAdmin;
 import io.ternmq.admin.HistoryMetric;
 import io.ternmq.admin.MetricsSnapshot;
@@ -21,12 +24,21 @@ import io.ternmq.protocol.access.Principal;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The admin interface of a database queue for one caller: the engine's admin plus users, alerts and the audit log. */
 final class DatabaseCallerAdmin extends SingleShardAdmin {
+
+    private static final Map<String, Kind> DELETIONS = Map.of(
+            "accounts.delete",
+            Kind.USER,
+            "alerts.deleteRule",
+            Kind.ALERT_RULE,
+            "alerts.deleteChannel",
+            Kind.ALERT_CHANNEL);
 
     private final Services services;
     private final ServerAdmin database;
@@ -91,12 +103,29 @@ final class DatabaseCallerAdmin extends SingleShardAdmin {
                     (Duration) arguments.get(3));
         }
         return switch (call.operation().area().getName()) {
-            case "accounts" -> call.applyToArea(currentAccounts());
-            case "alerts" -> call.applyToArea(currentAlerts());
+            case "accounts" -> endingOwnership(call, currentAccounts());
+            case "alerts" -> endingOwnership(call, currentAlerts());
             case "audit" -> call.applyToArea(new AuditReader(database.messages()));
             case "definitions" -> call.applyToArea(new DefinitionsWithAlerts(database.definitions(), currentAlerts()));
             default -> GrantChecks.invoke(principal, call, database);
         };
+    }
+
+    /** The database ends the ownership of what it deletes itself, but knows neither users nor alerts. */
+    private @Nullable Object endingOwnership(AdminCall call, Object area) {
+        Object result = call.applyToArea(area);
+        Kind kind = DELETIONS.get(call.operation().name());
+        if (kind != null) {
+            DefinitionAdmin definitions = database.definitions();
+            definitions.own(
+                    null,
+                    definitions.owners().stream()
+                            .filter(each -> each.kind() == kind
+                                    && each.name().equals(call.arguments().getFirst()))
+                            .map(each -> new Claim(kind, each.name(), each.owner()))
+                            .toList());
+        }
+        return result;
     }
 
     private AccountAdmin currentAccounts() {

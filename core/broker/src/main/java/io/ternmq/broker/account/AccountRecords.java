@@ -2,6 +2,7 @@ package io.ternmq.broker.account;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.Acl;
 import io.ternmq.admin.Grant;
@@ -179,9 +180,17 @@ public final class AccountRecords {
         String name = account == null ? "" : account.name();
         String sealed = account == null ? null : account.sealedSecret();
         if (differs("secret", change.secret(), sealed, (secret, stored) -> isSecret(name, secret, stored))) {
-            changed.add("secret");
+            changed.add(isPrevious(account, change.secret()) ? AccountAdmin.PREVIOUS_SECRET : "secret");
         }
         return changed;
+    }
+
+    private boolean isPrevious(@Nullable Account account, @Nullable String secret) {
+        Account.PreviousSecret previous = account == null ? null : account.previousAt(clock.time());
+        return account != null
+                && previous != null
+                && secret != null
+                && isSecret(account.name(), secret, previous.sealed());
     }
 
     private static boolean differs(

@@ -163,8 +163,12 @@ public final class AdminService {
         return shared.jobs;
     }
 
-    public Definitions definitions() {
-        return new Definitions(shard, topics(), groups());
+    public ShardDefinitions definitions() {
+        return new ShardDefinitions(shard, topics(), groups());
+    }
+
+    public DefinitionOwners definitionOwners() {
+        return new DefinitionOwners(shard);
     }
 
     /** Returns all key-value records of this shard, internal ones included. The caller checks the role. */

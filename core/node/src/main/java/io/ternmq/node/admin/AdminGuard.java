@@ -4,11 +4,14 @@ import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Audited;
+import io.ternmq.admin.CallerView;
+import io.ternmq.admin.Merges;
 import io.ternmq.admin.problem.Limits;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.node.admin.grant.GrantRules;
 import io.ternmq.node.admin.grant.GrantedCall;
 import io.ternmq.node.admin.grant.ProblemAccess;
+import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.UserQuota;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +53,9 @@ public final class AdminGuard {
         Object result = null;
         try {
             var granted = new GrantedCall(caller.principal(), call, target, owner, limits, quota);
-            if (GrantRules.decides(caller.principal(), call.operation())) {
+            if (call.operation().name().equals("accounts.caller")) { // only this node knows how it has logged in
+                result = view(caller.principal());
+            } else if (GrantRules.decides(caller.principal(), call.operation())) {
                 result = GrantRules.apply(granted);
             } else {
                 AdminDispatcher.authorize(caller.principal(), call.operation());
@@ -70,6 +75,20 @@ public final class AdminGuard {
                         AuditRequest.of(call, audited, caller, broker, outcome).withResult(audited, result));
             }
         }
+    }
+
+    private static CallerView view(Principal caller) {
+        caller.requireAuthenticated();
+        List<String> users = Merges.concat(
+                caller.name().isEmpty() ? List.of() : List.of(caller.name()),
+                caller.isOfProvider() ? Principal.groupUsersOf(caller.identity()) : List.of());
+        List<String> credentials;
+        if (caller.token() != null || caller.isOfProvider()) {
+            credentials = List.of();
+        } else {
+            credentials = caller.secretChanges() == null ? List.of("password", "secret") : List.of("secret");
+        }
+        return new CallerView(users, caller.role(), credentials, caller.hasSameVersion(Principal.ANONYMOUS));
     }
 
     /** Returns the audit entries of the logins that failed since the last call, by address and user name. */

@@ -35,6 +35,7 @@ final class ChangeOrder {
             "deadLetters.purgeWithin",
             "members.setMode",
             "definitions.load",
+            "definitions.own",
             "alerts.putRule",
             "alerts.deleteRule",
             "alerts.putChannel",

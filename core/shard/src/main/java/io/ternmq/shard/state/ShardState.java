@@ -213,6 +213,10 @@ public final class ShardState {
         for (StateId ended : GroupRows.endedBy(record, table())) {
             applySingleSlice(new StateChanged(ended, null), position);
         }
+        StateId owner = OwnerRows.endedBy(record, table());
+        if (owner != null) {
+            applySingleSlice(new StateChanged(owner, null), position);
+        }
         switch (record) {
             case TopicPut put -> apply(put, position);
             case TopicDeleted deleted -> apply(deleted, position);

@@ -69,6 +69,7 @@ public final class DatabaseAdmin extends SingleShardAdmin {
                 DefinitionAdmin.class,
                 new DefinitionRules(
                         new DatabaseDefinitions(context, this),
+                        new DatabaseOwners(context, this),
                         parts.schedules()::list,
                         parts.schedules()::checkAll,
                         parts.schedules()::put));

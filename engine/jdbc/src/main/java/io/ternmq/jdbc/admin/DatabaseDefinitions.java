@@ -58,6 +58,11 @@ record DatabaseDefinitions(AdminContext context, ServerAdmin admin) implements D
         all.groups.forEach(admin.groups()::replace);
     }
 
+    @Override
+    public void checkCapacity(int topics, int partitions, int groups) {
+        var _ = context.await(context.parts().topics().requireCapacity(partitions, groups));
+    }
+
     private record Checked(List<TopicAdmin.Settings> topics, List<GroupAdmin.Settings> groups) {}
 
     private Checked checked(List<TopicDefinition> topicDefinitions, List<GroupDefinition> groupDefinitions) {
@@ -77,7 +82,7 @@ record DatabaseDefinitions(AdminContext context, ServerAdmin admin) implements D
         int addedGroups = (int) groups.stream()
                 .filter(group -> !knownGroups.containsKey(group.name()))
                 .count();
-        var _ = context.await(context.parts().topics().requireCapacity(addedPartitions, addedGroups));
+        checkCapacity(0, addedPartitions, addedGroups);
         return new Checked(topics, groups);
     }
 
@@ -97,10 +102,14 @@ record DatabaseDefinitions(AdminContext context, ServerAdmin admin) implements D
 
     private GroupAdmin.Settings checked(GroupDefinition group, GroupAdmin.@Nullable Settings existing) {
         JdbcNames.checkGroup(group.name());
-        GroupAdmin.Backoff delays = group.retryDelaysMs() == null ? null : GroupAdmin.Backoff.of(group.retryDelaysMs());
         new StoredAttributes(context.parts().dialect(), StoredAttributes.GROUPS)
                 .check(DatabaseGroupAdmin.checked(new GroupAdmin.Change(
-                        null, group.broadcastEnabled(), null, group.retriesMax(), delays, group.attributes())));
+                        null,
+                        group.broadcastEnabled(),
+                        null,
+                        group.retriesMax(),
+                        group.retryDelays(),
+                        group.attributes())));
         var defaults = new GroupAdmin.Settings(
                 group.name(), true, true, false, 1, JdbcTopics.RETRIES, true, Map.of(), GroupAdmin.Backoff.CLASSIC);
         GroupAdmin.Settings merged = DefinitionRules.merged(group, existing == null ? defaults : existing);

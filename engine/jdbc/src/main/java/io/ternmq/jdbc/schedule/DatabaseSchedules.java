@@ -6,6 +6,7 @@ import io.ternmq.QueueSelectors;
 import io.ternmq.TernMQException;
 import io.ternmq.UnsupportedException;
 import io.ternmq.admin.AdminException;
+import io.ternmq.admin.DefinitionAdmin;
 import io.ternmq.jdbc.message.MessageRows;
 import io.ternmq.jdbc.send.DueMover;
 import io.ternmq.jdbc.send.RouteMark;
@@ -15,6 +16,7 @@ import io.ternmq.jdbc.sql.PartitionMessage;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.state.Entry;
 import io.ternmq.jdbc.state.EntryRows;
+import io.ternmq.jdbc.state.OwnerEntries;
 import io.ternmq.jdbc.state.SharedState;
 import io.ternmq.jdbc.topic.JdbcNames;
 import io.ternmq.jdbc.topic.JdbcTopic;
@@ -243,8 +245,13 @@ public final class DatabaseSchedules implements ScheduleStore, AutoCloseable {
     @Override
     public boolean delete(String name) {
         long expected = knownVersion(name);
-        boolean isDeleted =
-                call("deleting schedule '" + name + "'", connection -> rows.delete(connection, SPACE, name, expected));
+        boolean isDeleted = call("deleting schedule '" + name + "'", connection -> {
+            boolean existed = rows.delete(connection, SPACE, name, expected);
+            if (existed) {
+                new OwnerEntries(rows).remove(connection, DefinitionAdmin.Kind.SCHEDULE, name);
+            }
+            return existed;
+        });
         if (isDeleted) {
             known.remove(name);
         }

@@ -2,6 +2,7 @@ package io.ternmq.jdbc.topic;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
+import io.ternmq.admin.DefinitionAdmin;
 import io.ternmq.admin.common.BoundedDeletion;
 import io.ternmq.admin.common.DiscardReason;
 import io.ternmq.engine.StaleRouteException;
@@ -10,6 +11,8 @@ import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.SqlTransaction;
 import io.ternmq.jdbc.sql.Statements.RowReader;
 import io.ternmq.jdbc.sql.TopicSize;
+import io.ternmq.jdbc.state.EntryRows;
+import io.ternmq.jdbc.state.OwnerEntries;
 import io.ternmq.protocol.message.PropertyNames;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -358,6 +361,7 @@ public final class JdbcTopics {
                 new FailureRows(dialect).deletePartition(connection, part.id());
             }
             topicAttributes.delete(connection, topic.id());
+            new OwnerEntries(new EntryRows(dialect)).remove(connection, DefinitionAdmin.Kind.TOPIC, name);
             fences.delete(connection, topic.id());
             evict(name);
             // deleting the topic is how dead letters are purged
@@ -633,6 +637,7 @@ public final class JdbcTopics {
             deleteProgress(connection, "grp = " + group.id());
             new FailureRows(dialect).deleteGroup(connection, group.id());
             groupAttributes.delete(connection, group.id());
+            new OwnerEntries(new EntryRows(dialect)).remove(connection, DefinitionAdmin.Kind.GROUP, name);
             dialect.update(
                     connection,
                     "DELETE FROM tern_entry WHERE space = ? AND name = ?",

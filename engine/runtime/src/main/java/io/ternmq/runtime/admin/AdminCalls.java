@@ -95,7 +95,7 @@ record AdminCalls(Supplier<ServerAdmin> admins) {
         return result;
     }
 
-    private static TernMQException translate(AdminException rejection, boolean isChange) {
+    static TernMQException translate(AdminException rejection, boolean isChange) {
         String detail = rejection.detail();
         if (rejection.code().equals(AdminException.PARTLY_DONE)) {
             return new OutcomeUnknownException(detail, rejection);

@@ -4,6 +4,9 @@ import io.ternmq.Admin;
 import io.ternmq.Backup;
 import io.ternmq.BlockedKey;
 import io.ternmq.DeadLetterQueue;
+import io.ternmq.Declaration;
+import io.ternmq.DefinitionChanges;
+import io.ternmq.Definitions;
 import io.ternmq.DelayedQueue;
 import io.ternmq.FairKey;
 import io.ternmq.GroupDescription;
@@ -49,6 +52,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -64,9 +68,15 @@ public final class TranslatedAdmin implements Admin {
     private final Converters converters;
     private final AdminCalls calls;
     private final ApiHealth health;
+    private final Consumer<Runnable> closeWithQueue;
     private final @Nullable ProtocolAdmin protocol;
 
-    public TranslatedAdmin(Engine engine, Converters converters, @Nullable TransactionOutbox outbox) {
+    public TranslatedAdmin(
+            Engine engine,
+            Converters converters,
+            @Nullable TransactionOutbox outbox,
+            Consumer<Runnable> closeWithQueue) {
+        this.closeWithQueue = closeWithQueue;
         this.outbox = outbox;
         this.engine = engine;
         this.converters = converters;
@@ -403,6 +413,23 @@ public final class TranslatedAdmin implements Admin {
                 .filter(summary -> summary.left() > 0)
                 .forEach(summary -> counts.put(summary.group(), summary.left()));
         return Collections.unmodifiableMap(counts);
+    }
+
+    @Override
+    public Declaration declare(String application, Definitions definitions) {
+        Declaration declaration = new TranslatedDefinitions(calls, converters).declare(application, definitions);
+        closeWithQueue.accept(declaration::close);
+        return declaration;
+    }
+
+    @Override
+    public DefinitionChanges plan(Definitions definitions) {
+        return new TranslatedDefinitions(calls, converters).plan(definitions);
+    }
+
+    @Override
+    public DefinitionChanges apply(Definitions definitions, long messagesMax) {
+        return new TranslatedDefinitions(calls, converters).apply(definitions, messagesMax);
     }
 
     @Override

@@ -37,6 +37,11 @@ public final class TranslatedSchedules implements Schedules {
 
     @Override
     public ScheduleStatus put(Schedule schedule) {
+        ScheduleAdmin.Schedule definition = definition(schedule, converters);
+        return change(schedules -> schedules.put(definition));
+    }
+
+    static ScheduleAdmin.Schedule definition(Schedule schedule, Converters converters) {
         Message message = schedule.message();
         if (message.job().isPresent()) {
             throw new IllegalArgumentException("message: a keyed job (expected: no job key in a schedule)");
@@ -48,7 +53,7 @@ public final class TranslatedSchedules implements Schedules {
         if (message.expires()) {
             throw new InvalidRequestException("message: with an expiry (expected: none in a schedule)");
         }
-        var definition = new ScheduleAdmin.Schedule(
+        return new ScheduleAdmin.Schedule(
                 schedule.name(),
                 schedule.form()
                         .map(form -> new ScheduleAdmin.CronTiming(
@@ -63,7 +68,6 @@ public final class TranslatedSchedules implements Schedules {
                 NameEscaping.escape(message.topic()),
                 AdminValues.properties(message),
                 converters.write(message.body()));
-        return change(schedules -> schedules.put(definition));
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.ternmq.admin.Page;
 import io.ternmq.admin.common.DeclaredTopics;
 import io.ternmq.admin.common.FirstItems;
 import io.ternmq.admin.common.KeyChange;
+import io.ternmq.admin.definition.GroupEntry;
 import io.ternmq.admin.text.DurationText;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
@@ -17,7 +18,6 @@ import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -62,15 +62,8 @@ public final class GroupResource {
                     broadcastEnabled,
                     ordered,
                     retriesMax,
-                    retryDelays == null ? null : GroupAdmin.Backoff.of(delaysMs(retryDelays)),
+                    retryDelays == null ? null : GroupAdmin.Backoff.of(GroupEntry.delaysMs(retryDelays)),
                     DeclaredTopics.with(attributes, topics));
-        }
-
-        static List<Long> delaysMs(List<String> delays) {
-            return delays.stream()
-                    .map(text -> DurationText.require("retryDelays", text, "durations such as 10s or PT1M"))
-                    .map(Duration::toMillis)
-                    .toList();
         }
     }
 

@@ -4,6 +4,7 @@ import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.CronForm;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.ScheduleAdmin;
+import io.ternmq.admin.definition.ScheduleBody;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;

@@ -3,13 +3,12 @@ package io.ternmq.http.api;
 import io.ternmq.admin.AccountAdmin;
 import io.ternmq.admin.AccountChange;
 import io.ternmq.admin.AccountView;
-import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Quota;
 import io.ternmq.admin.QuotaView;
-import io.ternmq.admin.Right;
 import io.ternmq.admin.Role;
 import io.ternmq.admin.TokenView;
+import io.ternmq.admin.definition.GrantBody;
 import io.ternmq.admin.text.DurationText;
 import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
@@ -20,7 +19,6 @@ import io.ternmq.http.call.ResponseSchema;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,27 +37,9 @@ public final class UserResource {
     private static final Parameter<String> PATTERN = Parameter.text(
                     "pattern", "The name or prefix pattern, exactly as it was granted.")
             .required();
-    private static final String KINDS = "topic, group, mqtt or transaction";
-    private static final String PATTERNS = "a name, a prefix followed by *, or an MQTT topic filter";
     private static final Parameter<String> OF_USER = Parameter.filter("user", "Tokens of this user only.");
 
     private UserResource() {}
-
-    public record GrantBody(
-            Grant.@Nullable Kind kind,
-            @Nullable String pattern,
-            @Nullable List<Right> rights) {
-        Grant grant() {
-            try {
-                return new Grant(
-                        Problem.require("kind", kind, KINDS),
-                        Problem.require("pattern", pattern, PATTERNS),
-                        Set.copyOf(Problem.require("rights", rights, "a list of send, receive or manage")));
-            } catch (IllegalArgumentException invalid) {
-                throw AdminException.invalid(String.valueOf(invalid.getMessage()));
-            }
-        }
-    }
 
     /** A request to create or update a user; omitted properties stay unchanged. */
     public record UserBody(

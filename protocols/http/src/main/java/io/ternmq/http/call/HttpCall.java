@@ -234,6 +234,12 @@ public final class HttpCall {
         return Json.read(incoming.body(), type, incoming.memory()::add);
     }
 
+    /** Parses the request body as a document that people edit. */
+    public @Nullable Object bodyTree() {
+        BodyEncodings.requireUnicode(request().headers(), incoming.body());
+        return Json.tree(incoming.body(), incoming.memory()::add);
+    }
+
     public <T> T body(Class<T> type, T otherwise) {
         return incoming.body().length == 0 ? otherwise : body(type);
     }

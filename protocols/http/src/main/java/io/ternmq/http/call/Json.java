@@ -10,6 +10,9 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
@@ -33,6 +36,9 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
+import io.ternmq.admin.definition.BodyValue;
+import io.ternmq.admin.definition.Literal;
+import io.ternmq.admin.text.InstantText;
 import io.ternmq.admin.text.TextFile;
 import io.ternmq.protocol.request.ParserMessages;
 import io.vertx.core.buffer.Buffer;
@@ -45,13 +51,12 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -76,9 +81,6 @@ public final class Json {
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
             .build();
-
-    /** Marks a document that people edit, in which a repeated key is rejected. Message bodies are kept as they are. */
-    public interface UniqueKeys {}
 
     private Json() {}
 
@@ -150,9 +152,20 @@ public final class Json {
         }
     }
 
-    /** Like {@link #read(byte[], Class, LongConsumer)}, for a document whose size is bounded by other means. */
-    public static <T> T read(byte[] bytes, Class<T> type) {
-        return read(bytes, type, allocatedBytes -> {});
+    /** Returns JSON with one field in each line. */
+    public static String pretty(Object value) {
+        var lines = new DefaultIndenter("  ", "\n");
+        var printer = new DefaultPrettyPrinter(Separators.createDefaultInstance()
+                        .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                        .withArrayEmptySeparator("")
+                        .withObjectEmptySeparator(""))
+                .withObjectIndenter(lines)
+                .withArrayIndenter(lines);
+        try {
+            return MAPPER.writer(printer).writeValueAsString(value);
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException("Failed to serialize a value as JSON", e);
+        }
     }
 
     /**
@@ -166,9 +179,6 @@ public final class Json {
             T value = MAPPER.readValue(in, type);
             if (value == null) {
                 throw ProblemException.invalid("body", "null", "a JSON object");
-            }
-            if (value instanceof UniqueKeys) {
-                rejectRepeatedKeys(utf8);
             }
             return value;
         } catch (InvalidNullException e) {
@@ -186,14 +196,17 @@ public final class Json {
         } catch (ValueInstantiationException e) {
             throw ProblemException.invalid(path(e), "wrong", String.valueOf(e.getOriginalMessage()));
         } catch (IOException e) {
-            if (e.getCause() instanceof ProblemException noMemory) {
-                throw noMemory;
-            }
-            throw ProblemException.invalid(
-                    "body",
-                    "invalid JSON" + (e instanceof JsonProcessingException json ? describe(json) : ""),
-                    "a JSON document in UTF-8");
+            throw malformed(e);
         }
+    }
+
+    private static ProblemException malformed(IOException e) {
+        return e.getCause() instanceof ProblemException noMemory
+                ? noMemory
+                : ProblemException.invalid(
+                        "body",
+                        "invalid JSON" + (e instanceof JsonProcessingException json ? describe(json) : ""),
+                        "a JSON document in UTF-8");
     }
 
     private static String describe(JsonProcessingException e) {
@@ -203,25 +216,49 @@ public final class Json {
                 + ParserMessages.withoutAdvice(e.getOriginalMessage());
     }
 
-    /** Jackson's own detection cannot leave out message bodies. */
-    private static void rejectRepeatedKeys(byte[] utf8) throws IOException {
-        Deque<Set<String>> objects = new ArrayDeque<>();
-        try (JsonParser in = parser(utf8, REQUEST_TEXT_CHARS_MAX)) {
-            for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
-                if (token.isStructStart() && "body".equals(in.currentName())) {
-                    in.skipChildren();
-                } else if (token == JsonToken.START_OBJECT) {
-                    objects.push(new HashSet<>());
-                } else if (token == JsonToken.END_OBJECT) {
-                    objects.pop();
-                } else if (token == JsonToken.FIELD_NAME && !objects.element().add(in.currentName())) {
-                    throw ProblemException.invalid(
-                            in.currentName(),
-                            "repeated in line " + in.currentLocation().getLineNr(),
-                            "each key once");
-                }
+    /** Parses a document that people edit into the tree that {@link Literal} describes; rejects a repeated key. */
+    static @Nullable Object tree(byte[] bytes, LongConsumer charge) {
+        byte[] utf8 = TextFile.toUtf8(bytes);
+        try (var in = new MeteredParser(parser(utf8, REQUEST_TEXT_CHARS_MAX), utf8, charge)) {
+            Object tree = in.nextToken() == null ? null : tree(in);
+            if (in.nextToken() != null) {
+                throw ProblemException.invalid("body", "more than one value", "a JSON object");
             }
+            return tree;
+        } catch (IOException e) {
+            throw malformed(e);
         }
+    }
+
+    private static @Nullable Object tree(MeteredParser in) throws IOException {
+        return switch (in.currentToken()) {
+            case START_OBJECT -> fields(in);
+            case START_ARRAY -> {
+                List<@Nullable Object> items = new ArrayList<>();
+                while (in.nextToken() != JsonToken.END_ARRAY) {
+                    items.add(tree(in));
+                }
+                yield items;
+            }
+            case VALUE_STRING -> in.getText();
+            case VALUE_NULL -> null;
+            default -> new Literal(in.getText());
+        };
+    }
+
+    private static Map<String, @Nullable Object> fields(MeteredParser in) throws IOException {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        while (in.nextToken() != JsonToken.END_OBJECT) {
+            String name = in.currentName();
+            if (fields.containsKey(name)) {
+                throw ProblemException.invalid(
+                        name, "repeated in line " + in.currentLocation().getLineNr(), "each key once");
+            }
+            // A message's body is kept byte for byte.
+            boolean isBody = in.nextToken() instanceof JsonToken value && value.isStructStart() && name.equals("body");
+            fields.put(name, isBody ? new Literal(in.captureValue().toString()) : tree(in));
+        }
+        return fields;
     }
 
     private static String path(JsonMappingException e) {
@@ -259,6 +296,7 @@ public final class Json {
         module.addSerializer(new EnumNameSerializer());
         module.addDeserializer(Instant.class, new InstantDeserializer());
         module.addDeserializer(RawJson.class, new RawJsonDeserializer());
+        module.addDeserializer(BodyValue.class, new BodyValueDeserializer());
         module.setDeserializerModifier(new BeanDeserializerModifier() {
             @Override
             public JsonDeserializer<?> modifyEnumDeserializer(
@@ -320,6 +358,29 @@ public final class Json {
         }
     }
 
+    private static final class BodyValueDeserializer extends StdDeserializer<BodyValue> {
+        BodyValueDeserializer() {
+            super(BodyValue.class);
+        }
+
+        @Override
+        public BodyValue deserialize(JsonParser in, DeserializationContext context) throws IOException {
+            return in.currentToken() == JsonToken.VALUE_STRING
+                    ? BodyValue.ofText(in.getText())
+                    : BodyValue.ofJson(((MeteredParser) in).captureValue().toString());
+        }
+
+        @Override
+        public BodyValue getNullValue(DeserializationContext context) {
+            return BodyValue.ofJson("null");
+        }
+
+        @Override
+        public @Nullable Object getAbsentValue(DeserializationContext context) {
+            return null;
+        }
+    }
+
     private static final class InstantDeserializer extends StdDeserializer<Instant> {
         InstantDeserializer() {
             super(Instant.class);
@@ -328,7 +389,7 @@ public final class Json {
         @Override
         public Instant deserialize(JsonParser in, DeserializationContext context) throws IOException {
             String text = in.getValueAsString("");
-            Instant time = TimeText.instant(text);
+            Instant time = InstantText.ofField(text);
             return time == null ? (Instant) context.handleWeirdStringValue(Instant.class, text, "not a time") : time;
         }
     }

@@ -1,6 +1,7 @@
 package io.ternmq.http.call;
 
 import io.ternmq.admin.text.DurationText;
+import io.ternmq.admin.text.InstantText;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -97,12 +98,12 @@ public record Parameter<T>(
 
     /** Creates a time parameter: ISO 8601 or epoch milliseconds. */
     public static Parameter<Instant> time(String name, String doc) {
-        return new Parameter<>(name, "string", "a time such as 2026-01-31T08:30:00Z", doc, TimeText::instant);
+        return new Parameter<>(name, "string", "a time such as 2026-01-31T08:30:00Z", doc, InstantText::ofField);
     }
 
     /** Creates a duration parameter, such as 90s or PT1M30S. */
     public static Parameter<Duration> duration(String name, Duration max, String doc) {
-        String expected = "a duration such as 90s or PT1M30S, at most " + TimeText.formatLimit(max);
+        String expected = "a duration such as 90s or PT1M30S, at most " + formatLimit(max);
         return new Parameter<>(
                 name,
                 "string",
@@ -112,6 +113,14 @@ public record Parameter<T>(
                         .filter(duration -> duration.compareTo(max) <= 0)
                         .orElseThrow(() -> ProblemException.invalid(
                                 name, text, expected + DurationText.causeWithUnit(text, max))));
+    }
+
+    /** Formats a duration in whole hours, seconds or milliseconds. */
+    private static String formatLimit(Duration duration) {
+        if (duration.toHours() > 0 && duration.equals(Duration.ofHours(duration.toHours()))) {
+            return duration.toHours() + "h";
+        }
+        return duration.toSeconds() > 0 ? duration.toSeconds() + "s" : duration.toMillis() + "ms";
     }
 
     public static <E extends Enum<E>> Parameter<E> oneOf(String name, Class<E> type, String doc) {

@@ -25,7 +25,7 @@ public record Problem(
 
     /** Matches the project-wide format of validation errors. */
     private static final Pattern VALIDATION_ERROR =
-            Pattern.compile("([\\w. -]{1,60}): (.*) \\(expected: (.*)\\)", Pattern.DOTALL);
+            Pattern.compile("([\\w. \\[\\]-]{1,60}): (.*) \\(expected: (.*)\\)", Pattern.DOTALL);
 
     private static final String TYPE_PREFIX = "urn:ternmq:problem:";
 

@@ -14,7 +14,7 @@ class JsonTest {
     @Test
     void aBodyInAnotherEncodingIsCalledThat() {
         byte[] latin = "{\"name\": \"café\"}".getBytes(StandardCharsets.ISO_8859_1);
-        assertThatThrownBy(() -> Json.read(latin, Thing.class))
+        assertThatThrownBy(() -> Json.read(latin, Thing.class, _ -> {}))
                 .isInstanceOf(ProblemException.class)
                 .hasMessageStartingWith("body: invalid JSON")
                 .hasMessageEndingWith("(expected: a JSON document in UTF-8)");
@@ -23,7 +23,7 @@ class JsonTest {
     @ParameterizedTest
     @ValueSource(strings = {"{\"name\": NaN}", "{\"name\": +1}", "// why\n{}", "{\"name\": \"a\"", "{\"name\": \"a\"]"})
     void anErrorDoesNotNameTheParsersFeatures(String body) {
-        assertThatThrownBy(() -> Json.read(body.getBytes(StandardCharsets.UTF_8), Thing.class))
+        assertThatThrownBy(() -> Json.read(body.getBytes(StandardCharsets.UTF_8), Thing.class, _ -> {}))
                 .hasMessageContaining("invalid JSON in line 1")
                 .hasMessageNotContaining("Feature");
     }

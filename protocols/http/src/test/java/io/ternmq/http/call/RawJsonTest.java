@@ -85,7 +85,8 @@ class RawJsonTest {
             byte[] document = ("{\"body\":" + value(2) + "}").getBytes(UTF_8);
             document[random.nextInt(document.length)] = (byte) "\"\\{}u,\0\377".charAt(random.nextInt(8));
             try {
-                assertThat(BodyText.bytes(Json.read(document, Envelope.class).body(), null))
+                assertThat(BodyText.bytes(
+                                Json.read(document, Envelope.class, _ -> {}).body(), null))
                         .hasSizeLessThan(document.length);
             } catch (ProblemException wrong) {
                 assertThat(wrong.problem().status()).isEqualTo(400);
@@ -105,7 +106,7 @@ class RawJsonTest {
     void byteOrderMarksAreUnderstood() {
         String document = "{\"body\": [1.10]}";
         for (byte[] bytes : List.of(("\ufeff" + document).getBytes(UTF_8), document.getBytes(UTF_16))) {
-            assertThat(Json.read(bytes, Envelope.class).body()).hasToString("[1.10]");
+            assertThat(Json.read(bytes, Envelope.class, _ -> {}).body()).hasToString("[1.10]");
         }
     }
 
@@ -124,7 +125,7 @@ class RawJsonTest {
     private Envelope envelope(String value) {
         String end = random.nextBoolean() ? "}" : ",\"after\":{}}";
         String document = "{\"before\":" + string() + ",\"body\":" + any(SPACES) + value + any(SPACES) + end;
-        return Json.read(document.getBytes(UTF_8), Envelope.class);
+        return Json.read(document.getBytes(UTF_8), Envelope.class, _ -> {});
     }
 
     private String value(int depth) {

@@ -20,6 +20,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
@@ -99,6 +100,12 @@ public final class TernMQAutoConfiguration {
     @ConditionalOnMissingBean
     TernTemplate ternTemplate(TernMQ queue) {
         return queueFactory.template("", queue);
+    }
+
+    @Bean
+    @ConditionalOnBean(TernMQ.class)
+    DeclaredDefinitions ternDefinitions(ApplicationContext context, TernMQProperties properties) {
+        return new DeclaredDefinitions(context, properties.definitions());
     }
 
     TernMQ namedQueue(String connection) {

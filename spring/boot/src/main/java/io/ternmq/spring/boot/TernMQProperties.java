@@ -1,9 +1,11 @@
 package io.ternmq.spring.boot;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -15,6 +17,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param observation Observation settings.
  * @param health Thresholds of the health indicator.
  * @param metrics Settings of queue and listener metrics.
+ * @param definitions Topics, groups and schedules that the application declares.
  */
 @ConfigurationProperties("ternmq")
 public record TernMQProperties(
@@ -22,7 +25,51 @@ public record TernMQProperties(
         @DefaultValue Consumer consumer,
         @DefaultValue Observation observation,
         @DefaultValue Health health,
-        @DefaultValue Metrics metrics) {
+        @DefaultValue Metrics metrics,
+        @DefaultValue Declared definitions) {
+
+    /**
+     * Creates the properties.
+     *
+     * @param connections additional connections, by name
+     * @param consumer defaults for listeners
+     * @param observation observation settings
+     * @param health thresholds of the health indicator
+     * @param metrics settings of metrics
+     * @param definitions what the application declares
+     */
+    @ConstructorBinding
+    public TernMQProperties {}
+
+    /**
+     * Creates the properties, with the defaults for definitions.
+     *
+     * @param connections additional connections, by name
+     * @param consumer defaults for listeners
+     * @param observation observation settings
+     * @param health thresholds of the health indicator
+     * @param metrics settings of metrics
+     */
+    public TernMQProperties(
+            Map<String, ConnectionProperties> connections,
+            Consumer consumer,
+            Observation observation,
+            Health health,
+            Metrics metrics) {
+        this(connections, consumer, observation, health, metrics, new Declared(true, null, List.of()));
+    }
+
+    /**
+     * Topics, groups and schedules that the application declares.
+     *
+     * @param enabled Whether a start applies the Definitions beans and files.
+     * @param owner Owner of the entries, unless they name one. By default the application's name.
+     * @param locations Files in the format of 'tern apply'. By default classpath:ternmq-definitions.yaml, if it exists.
+     */
+    public record Declared(
+            @DefaultValue("true") boolean enabled,
+            @Nullable String owner,
+            @DefaultValue List<String> locations) {}
 
     /**
      * Defaults for listeners.

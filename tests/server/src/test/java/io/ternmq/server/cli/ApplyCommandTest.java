@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ApplyCommandTest {
     private static final String DEFINITIONS = """
+            owner: shop
             topics:
               - name: shop.orders
                 totalPartitions: 3
@@ -115,13 +118,14 @@ class ApplyCommandTest {
 
         assertThat(apply(DEFINITIONS, "--prune")).isEqualTo("nothing to change\n");
         assertThat(export()).doesNotContain("pause", "consumeEnabled", "first");
-        assertThat(apply(export(), "--prune")).isEqualTo("nothing to change\n");
-        tern.succeed("definitions export --json");
+        assertThat(apply(export(), "--prune")).endsWith("nothing to change\n");
+        tern.succeed("definitions export --owner shop --json");
         Files.write(file, ("\uFEFF" + tern.out().replace("\n", "\r\n").replace("  ", "\t")).getBytes(UTF_16LE));
         tern.succeed("apply " + file + " --prune");
         assertThat(tern.out()).isEqualTo("nothing to change\n");
 
-        tern.succeed("topic create stray");
+        apply("owner: shop\ntopics: [{name: stray}]");
+        tern.succeed("topic create of-a-client");
         tern.succeed("pub stray --body x --count 2");
         Files.writeString(folder.resolve("hook"), "http://127.0.0.1:9/hooks/second");
         String edited = DEFINITIONS
@@ -137,12 +141,15 @@ class ApplyCommandTest {
                         "not in the file: group billing: retriesMax 1",
                         "not in the file: topic stray",
                         "4 changes applied");
-        assertThat(apply(edited, "--prune")).isEqualTo("""
+        tern.fail("apply " + file + " --prune");
+        assertThat(tern.err()).contains("delete 2 messages", "messages-max");
+        assertThat(apply(edited, "--prune", "--yes")).isEqualTo("""
                         updated group billing: retriesMax 1 -> 16
                         deleted topic stray (deletes 2 messages)
                         2 changes applied
                         """);
-        assertThat(apply("version: 1", "--prune")).contains("not in the file: topic ledger", "nothing to change");
+        assertThat(apply("owner: shop", "--prune")).contains("not in the file: topic ledger", "nothing to change");
+        assertThat(apply("topics: []", "--prune")).contains("names no owner", "nothing to change");
         tern.succeed("group describe billing");
         assertThat(tern.out()).contains("paused until 2");
         tern.succeed("group keys billing --json");
@@ -160,19 +167,32 @@ class ApplyCommandTest {
                 "retention.ms: 86400000>retention.ms: 86400000, retention.time: 1h", "none beside",
                 "0 3 * * *>0 33 * * *", "33",
                 "channels: [chat]>channels: [mail]", "channel: mail",
-                "${file:hook}>http://127.0.0.1:9/…", "the whole address",
-                "name: ledger>name: events", "events twice");
+                "${file:hook}>http://127.0.0.1:9/…", "the whole address");
         for (Map.Entry<String, String> mistake : mistakes.entrySet()) {
             String[] edit = mistake.getKey().split(">", 2);
             Files.writeString(file, DEFINITIONS.replace(edit[0], edit[1]));
             tern.fail("apply " + file);
             assertThat(tern.err()).contains(mistake.getValue());
         }
-        for (String edit : List.of("retriesMax>retries", "file:hook>env:TERN_NO_SUCH_HOOK", "file:hook>file:none")) {
+        for (String edit : List.of(
+                "retriesMax>retries",
+                "name: ledger>name: events",
+                "file:hook>env:TERN_NO_SUCH_HOOK",
+                "file:hook>file:none")) {
             Files.writeString(file, DEFINITIONS.replace(edit.split(">", 2)[0], edit.split(">", 2)[1]));
             tern.misuse("apply " + file);
         }
         assertThat(export()).isEqualTo(before);
+    }
+
+    @Test
+    void moreEntriesThanOneAdminCallTakesAreApplied() throws IOException {
+        String text = IntStream.range(0, 1_200)
+                .mapToObj(i -> "  - {name: group-" + i + ", retryDelays: [10s, 1m]}\n")
+                .collect(Collectors.joining("", "owner: many\ngroups:\n", ""));
+
+        assertThat(apply(text)).endsWith("1200 changes applied\n");
+        assertThat(apply(text)).isEqualTo("nothing to change\n");
     }
 
     @Test
@@ -198,6 +218,7 @@ class ApplyCommandTest {
         Path login = Files.writeString(folder.resolve("login"), "user=admin\nsecret=admins-secret\n");
         String[] asAdmin = {"--prune", "--credentials", login.toString()};
         String users = """
+                owner: platform
                 users:
                   - name: shop
                     password: ${file:shop}
@@ -213,17 +234,17 @@ class ApplyCommandTest {
                 .doesNotContain("shops-password");
         assertThat(apply(users + quotas, asAdmin)).contains("created quota shop: connections 5", "2 changes applied");
         assertThat(apply(users + quotas, asAdmin)).isEqualTo("nothing to change\n");
-        tern.succeed("definitions export --credentials " + login);
+        tern.succeed("definitions export --owner platform --credentials " + login);
         assertThat(apply(tern.out(), asAdmin)).isEqualTo("nothing to change\n");
 
         Files.writeString(folder.resolve("shop"), "another-password");
         assertThat(apply(users.replace("receive, ", "") + "quotas: []", asAdmin))
                 .contains("grants.topic:shop.*", "password (hidden) -> (hidden)", "deleted quota shop", "3 changes");
-        Files.writeString(file, "users: [{name: shop}]");
+        Files.writeString(file, "owner: platform\nusers: [{name: shop}]");
         tern.fail("apply " + file + " --dry-run --prune --credentials " + login);
-        assertThat(tern.err()).contains("at least one administrator");
+        assertThat(tern.err()).contains("no enabled administrator");
         Files.writeString(file, users.replace("${file:shop}", "typed-into-git"));
-        tern.misuse("apply " + file);
+        tern.misuse("apply " + file + " --credentials " + login);
         assertThat(tern.err()).contains("${env:NAME}").doesNotContain("typed-into-git");
     }
 

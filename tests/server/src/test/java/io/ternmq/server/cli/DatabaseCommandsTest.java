@@ -56,11 +56,11 @@ class DatabaseCommandsTest {
         String exported = tern.out();
         Path file = Files.createTempFile("definitions", ".yaml");
         Files.writeString(file, exported.replace("retriesMax: 16", "retriesMax: 15"));
-        tern.succeed("apply " + file + " --prune");
+        tern.succeed("apply " + file);
         assertThat(tern.out()).isEqualTo("updated group billing: retriesMax 16 -> 15\n1 change applied\n");
         Files.writeString(file, exported + "users: [{name: shop}]\n");
-        tern.fail("apply " + file);
-        assertThat(tern.err()).contains("only for a server");
+        tern.succeed("apply " + file);
+        assertThat(tern.out()).contains("note: users: not applied");
         Files.delete(file);
         tern.succeed("group list --json");
         assertThat(tern.out()).contains("{\"group\":\"billing\",\"members\":0,\"lag\":1,\"paused\":\"no\"}");

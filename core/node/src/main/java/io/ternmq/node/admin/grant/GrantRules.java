@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class GrantRules {
     private static final Map<String, Rule> RULES = Stream.of(
                     DeadLetterGrants.RULES,
+                    DefinitionGrants.RULES,
                     GroupGrants.RULES,
                     MessageGrants.RULES,
                     MonitorGrants.RULES,

@@ -31,7 +31,7 @@ final class ScheduleGrants {
 
     private ScheduleGrants() {}
 
-    private static boolean isVisible(GrantedCall call, ScheduleAdmin.Status status) {
+    static boolean isVisible(GrantedCall call, ScheduleAdmin.Status status) {
         return call.user()
                 .mayReadMessage(status.schedule().topic(), status.schedule().properties()::get);
     }
@@ -41,7 +41,7 @@ final class ScheduleGrants {
         return requireVisible(call, call.asOwner().schedules().get(name));
     }
 
-    private static ScheduleAdmin.Status requireVisible(GrantedCall call, ScheduleAdmin.Status status) {
+    static ScheduleAdmin.Status requireVisible(GrantedCall call, ScheduleAdmin.Status status) {
         if (!isVisible(call, status)) {
             throw new RejectedException(
                     ErrorCode.NOT_PERMITTED,
@@ -51,7 +51,7 @@ final class ScheduleGrants {
         return status;
     }
 
-    private static void requireChange(Principal user, String topic) {
+    static void requireChange(Principal user, String topic) {
         user.requireManageTopic(topic);
         user.requireSend(topic);
         user.requireBrowse(topic);

@@ -1,5 +1,6 @@
 package io.ternmq.node.admin.local;
 
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.AlertAdmin;
 import io.ternmq.admin.AlertRule;
 import io.ternmq.admin.DefinitionAdmin;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Adds alert channels and rules to the exported and imported definitions. Admin threads only. */
 public record DefinitionsWithAlerts(DefinitionAdmin queue, ShardAlerts alerts) implements DefinitionAdmin {
@@ -31,6 +33,31 @@ public record DefinitionsWithAlerts(DefinitionAdmin queue, ShardAlerts alerts) i
     @Override
     public void check(Document document) {
         queue.check(document);
+        for (AlertRule rule : document.alertRules()) {
+            if (!alerts.supports(rule.watch())) {
+                throw AdminException.invalidValue("watch", rule.watch(), "a metric that this server has");
+            }
+        }
+    }
+
+    @Override
+    public List<Owned> owners() {
+        return queue.owners();
+    }
+
+    @Override
+    public void own(@Nullable String owner, List<Claim> claims) {
+        queue.own(owner, claims);
+    }
+
+    @Override
+    public void checkCapacity(int topics, int partitions, int groups) {
+        queue.checkCapacity(topics, partitions, groups);
+    }
+
+    @Override
+    public List<String> announce(String owner, String instance, @Nullable String revision) {
+        return queue.announce(owner, instance, revision);
     }
 
     @Override

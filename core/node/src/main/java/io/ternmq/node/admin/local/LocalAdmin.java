@@ -150,9 +150,16 @@ public record LocalAdmin(
     @Override
     public DefinitionAdmin definitions() {
         ScheduleService schedules = scheduleService();
-        return new DefinitionsWithAlerts(
-                new DefinitionRules(service.definitions(), schedules::list, schedules::checkAll, schedules()::put),
-                services.alerts().apply(shard));
+        DefinitionAdmin queue = new DefinitionRules(
+                service.definitions(),
+                service.definitionOwners(),
+                schedules::list,
+                schedules::checkAll,
+                schedules()::put);
+        // An embedded queue has alerts only with a console.
+        return AdminException.ifSupported(() -> services.alerts().apply(shard))
+                .<DefinitionAdmin>map(alerts -> new DefinitionsWithAlerts(queue, alerts))
+                .orElse(queue);
     }
 
     @Override
