@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells which groups have generated names. Nobody can return to such a group, so every engine deletes it once it has
- * been unused for the timeout, unless it has settings. Immutable.
+ * been unused for the timeout, unless it is declared. Immutable.
  */
 public final class TemporaryGroups {
     public static final String NAMES = "group.temporary-names";

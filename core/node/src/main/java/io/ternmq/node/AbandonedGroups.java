@@ -1,5 +1,6 @@
 package io.ternmq.node;
 
+import io.ternmq.admin.DefinitionAdmin;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.common.IdleChecks;
 import io.ternmq.admin.common.TemporaryGroups;
@@ -23,6 +24,7 @@ import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.record.OffsetsDeleted;
 import io.ternmq.shard.state.GroupRows;
 import io.ternmq.shard.state.GroupStartRows;
+import io.ternmq.shard.state.OwnerRows;
 import io.ternmq.shard.state.RetentionHold;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Ends the holds of the groups that cannot return. It deletes the {@link TemporaryGroups}, and the subscriptions of a
- * Kafka group that has never committed. A group that has settings, or that its next consumer could not create again,
+ * Kafka group that has never committed. A declared group, or one that its next consumer could not create again,
  * stays. Runs on an admin thread of the metadata shard's leader.
  */
 public final class AbandonedGroups {
@@ -88,9 +90,8 @@ public final class AbandonedGroups {
             client.principal().requireOperator();
             client.submit(
                     StateCommand.write(new LoopCallback<>(client, callback), decision -> {
-                        boolean isUnused =
-                                isUndeclared(decision.state().groups().get(group))
-                                        && shard.broker().quietGroups().isQuiet(decision, group);
+                        boolean isUnused = isUndeclared(decision, group)
+                                && shard.broker().quietGroups().isQuiet(decision, group);
                         if (isUnused) {
                             var _ = StateCommands.deleteTopic(decision, Names.retryTopic(group));
                         }
@@ -105,8 +106,15 @@ public final class AbandonedGroups {
                 || GroupRows.hasPendingOffsets(decision.state().table(), group);
     }
 
-    private static boolean isUndeclared(@Nullable GroupConfig group) {
-        return group == null || group.equals(GroupConfig.of(group.name()));
+    private static boolean isUndeclared(Decision decision, String group) {
+        return isUndeclared(
+                group, decision.state().groups().get(group), decision.state().table());
+    }
+
+    private static boolean isUndeclared(String group, @Nullable GroupConfig config, StateTable table) {
+        return (config == null || config.equals(GroupConfig.of(group)))
+                && !table.contains(GroupRows.DECLARED.key(group))
+                && !table.contains(OwnerRows.key(DefinitionAdmin.Kind.GROUP, group));
     }
 
     private void run(AdminService admin) {
@@ -149,7 +157,7 @@ public final class AbandonedGroups {
                 .filter(group -> temporary.isGenerated(group)
                         || (subscribing.contains(group) && table.contains(GroupRows.LAST_USED.key(group))))
                 .filter(group -> Names.isConsumerGroup(group)
-                        && isUndeclared(catalog.group(group))
+                        && isUndeclared(group, catalog.group(group), table)
                         && shard.identity().creation().groups(group)
                         && !table.contains(GroupStartRows.started(group))) // an offline MQTT session can return
                 .toList();
@@ -193,8 +201,7 @@ public final class AbandonedGroups {
     }
 
     private boolean isStillAbandoned(Decision decision, String group) {
-        return isUndeclared(decision.state().groups().get(group))
-                && shard.broker().quietGroups().isQuiet(decision, group);
+        return isUndeclared(decision, group) && shard.broker().quietGroups().isQuiet(decision, group);
     }
 
     /** Throws if a shard does not respond. */

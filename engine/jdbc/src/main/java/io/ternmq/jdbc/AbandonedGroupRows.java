@@ -9,6 +9,7 @@ import io.ternmq.admin.common.TemporaryGroups;
 import io.ternmq.jdbc.consume.JdbcConsumers;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.state.DeclaredGroupRows;
 import io.ternmq.jdbc.state.Entry;
 import io.ternmq.jdbc.state.EntryRows;
 import io.ternmq.jdbc.topic.Group;
@@ -110,9 +111,10 @@ final class AbandonedGroupRows {
                 .filter(group -> group.attributes().isEmpty() && temporary.isGenerated(group.name()))
                 .toList();
         Set<String> live = groups.isEmpty() ? Set.of() : consumers.liveGroups(connection);
+        var declared = new DeclaredGroupRows(new EntryRows(dialect));
         Map<String, String> found = new HashMap<>();
         for (Group group : groups) {
-            if (!live.contains(group.name())) {
+            if (!live.contains(group.name()) && !declared.contains(connection, group.name())) {
                 trace(connection, group).ifPresent(trace -> found.put(group.name(), trace));
             }
         }

@@ -835,7 +835,7 @@ public final class ServerSetting {
             new Text(TemporaryGroups::areValid, TemporaryGroups.NAMES_EXPECTED),
             TemporaryGroups.NAMES_DEFAULT,
             "Generated names of groups. Such a group is deleted with its backlog once it has been unused for "
-                    + "group.temporary-timeout, unless it has settings or declared topics. Empty for none.");
+                    + "group.temporary-timeout, unless someone has declared it. Empty for none.");
 
     public static final Setting<Long> TEMPORARY_GROUP_TIMEOUT = define(
             TemporaryGroups.TIMEOUT,

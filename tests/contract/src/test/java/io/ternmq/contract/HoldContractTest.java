@@ -12,8 +12,6 @@ import io.ternmq.StartAt;
 import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
 import io.ternmq.TopicSettings;
-import io.ternmq.admin.AdminException;
-import io.ternmq.admin.GroupAdmin;
 import io.ternmq.admin.GroupView;
 import io.ternmq.admin.NameEscaping;
 import io.ternmq.admin.ServerAdmin;
@@ -224,23 +222,31 @@ class HoldContractTest {
         String declared = "console-consumer-" + NUMBER.get();
         send(topic, 2);
         position(group, topic, Instant.EPOCH);
-        for (String name : List.of(left, live, declared)) {
-            admin.configureGroup(name, settings -> settings.topics(List.of(topic)));
-        }
+        admin.configureGroup(declared, settings -> settings);
+        consumeAll(declared).close();
 
-        try (var _ = mq.consumer(live).on(topic, message -> {}).start()) {
-            eventually(() -> assertThat(server.groups().isSubscribed(NameEscaping.escapeGroup(live), topic))
-                    .isTrue());
-            admin.configureGroup(live, settings -> settings.topics(List.of()));
-            // Unlike configureGroup, this does not read the settings again, when the group may be gone.
-            var change = new GroupAdmin.Change(null, null, null, null, null, Map.of("topics", ""));
-            var _ = AdminException.ifFound(() -> server.groups().put(NameEscaping.escapeGroup(left), change));
+        try (var _ = consumeAll(live)) {
+            consumeAll(left).close();
 
             eventually(() -> assertThat(groups()).doesNotContain(left));
             assertThat(groups()).contains(group, live, declared);
         }
         eventually(() -> assertThat(groups()).doesNotContain(live));
         assertThat(groups()).contains(group, declared);
+
+        server.groups().delete(NameEscaping.escapeGroup(declared));
+        consumeAll(declared).close();
+        eventually(() -> assertThat(groups()).doesNotContain(declared));
+    }
+
+    private Subscription consumeAll(String name) {
+        var count = new AtomicInteger();
+        Subscription consumer = mq.consumer(name)
+                .startAt(StartAt.EARLIEST)
+                .on(topic, _ -> count.incrementAndGet())
+                .start();
+        eventually(() -> assertThat(count).hasPositiveValue());
+        return consumer;
     }
 
     private List<String> groups() {

@@ -128,7 +128,7 @@ export default {
   'flush.mode': '何时确认发送。sync：fsync 之后。async：写入页缓存即确认；断电可能丢失最近 flush.interval 内的写入。',
   'flush.interval': 'flush.mode=async 时，从追加消息到 fsync 的最长时间。',
   'topic.auto-create': '是否在收到第一条消息时自动创建主题。',
-  'group.temporary-names': '自动生成的消费组名称。此类消费组闲置超过 group.temporary-timeout 后连同其积压一起删除，除非它有设置或声明了 topic。留空表示没有。',
+  'group.temporary-names': '自动生成的消费组名称。此类消费组闲置超过 group.temporary-timeout 后连同其积压一起删除，除非它已被显式声明。留空表示没有。',
   'group.temporary-timeout': '名称为自动生成的消费组，或从未提交过位点的 Kafka 消费组，闲置超过此时间后不再保留消息。',
   'group.auto-create': '是否在第一个消费者连接时自动创建消费组。',
   'group.queue-lock-time': '消费组对一个队列只能按位点（Pull）或按租约（POP、gRPC）消费，不能同时使用两种方式。消费者空闲达到该时长后，或消费者退出后立即，队列可切换到另一种方式。Kafka 的消费者不受此限制。',

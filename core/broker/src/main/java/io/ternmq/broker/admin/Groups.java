@@ -236,23 +236,31 @@ public final class Groups implements GroupAdmin {
 
     @Override
     public GroupView put(String name, Change change) {
+        return change(name, change, canDeclare());
+    }
+
+    private boolean canDeclare() {
+        return shard.broker().catalog().featureLevel().has(Feature.DECLARED_GROUPS);
+    }
+
+    private GroupView change(String name, Change change, boolean declares) {
         GroupConfig asNew = changed(GroupConfig.of(name), change);
         GroupRates.of(asNew); // throws here, and not on the shard thread
         requireLevelFor(asNew);
         requireRightsFor(asNew);
         GroupConfig stored = shard.changeGroup(
-                name, outcome -> StateCommands.changeGroup(name, base -> changed(base, change), outcome));
+                name, outcome -> StateCommands.changeGroup(name, base -> changed(base, change), declares, outcome));
         return view(withRetryTopic(stored), peers.of(List.of(name)), true);
     }
 
     @Override
     public GroupView pause(String name, @Nullable Long durationMs) {
-        return put(shard.group(name).name(), GroupPause.begin(durationMs, shard.timeMs()));
+        return change(shard.group(name).name(), GroupPause.begin(durationMs, shard.timeMs()), false);
     }
 
     @Override
     public GroupView resume(String name) {
-        return put(shard.group(name).name(), GroupPause.RESUME);
+        return change(shard.group(name).name(), GroupPause.RESUME, false);
     }
 
     /** A shard whose leader runs the previous version would reject the group, and so would not pause it. */
@@ -291,7 +299,10 @@ public final class Groups implements GroupAdmin {
     public GroupConfig put(GroupConfig config) {
         requireLevelFor(config);
         requireRightsFor(config);
-        return withRetryTopic(shard.changeGroup(config.name(), outcome -> StateCommands.putGroup(config, outcome)));
+        GroupRates.of(config); // throws here, and not on the shard thread
+        return withRetryTopic(shard.changeGroup(
+                config.name(),
+                outcome -> StateCommands.changeGroup(config.name(), _ -> config, canDeclare(), outcome)));
     }
 
     private GroupConfig withRetryTopic(GroupConfig stored) {

@@ -122,11 +122,20 @@ public final class StateCommands {
         return StateCommand.write(outcome, d -> putGroup(d, config));
     }
 
-    /** Creates or changes a group. The change runs on the shard thread, so that concurrent changes all take effect. */
-    public static Command changeGroup(String name, UnaryOperator<GroupConfig> change, Outcome<GroupConfig> outcome) {
+    /**
+     * Creates or changes a group. The change runs on the shard thread, so that concurrent changes all take effect.
+     *
+     * @param declares whether the group gets the row {@link GroupRows#DECLARED}
+     */
+    public static Command changeGroup(
+            String name, UnaryOperator<GroupConfig> change, boolean declares, Outcome<GroupConfig> outcome) {
         return StateCommand.write(outcome, d -> {
             GroupConfig existing = d.state().groups().get(name);
-            return putGroup(d, change.apply(existing == null ? GroupConfig.of(name) : existing));
+            GroupConfig stored = putGroup(d, change.apply(existing == null ? GroupConfig.of(name) : existing));
+            if (declares && !d.state().table().contains(GroupRows.DECLARED.key(name))) {
+                d.put(GroupRows.DECLARED.key(name), true);
+            }
+            return stored;
         });
     }
 

@@ -30,6 +30,9 @@ public final class GroupRows {
     /** By group: nobody has used it in this shard after this time, in epoch milliseconds. Every commit ends the row. */
     public static final StateType<Long> UNUSED = StateType.of(StateKind.GROUP_UNUSED, Long.class);
 
+    /** By group: it was created or changed through the admin interface, and so is never temporary. */
+    public static final StateType<Boolean> DECLARED = StateType.of(StateKind.GROUP_DECLARED, Boolean.class);
+
     /** By Kafka group without members: when it was last used, in epoch milliseconds. It may be somewhat earlier. */
     public static final StateType<Long> LAST_USED = StateType.of(StateKind.GROUP_LAST_USED, Long.class);
 
@@ -65,6 +68,7 @@ public final class GroupRows {
                 ended.add(LAST_USED.key(deleted.group()).id());
                 ended.add(KAFKA_ONLY.key(deleted.group()).id());
                 ended.add(UNUSED.key(deleted.group()).id());
+                ended.add(DECLARED.key(deleted.group()).id());
                 ended.addAll(table.ids(StateKind.SUBSCRIPTION, deleted.group()));
                 ended.addAll(table.ids(StateKind.UNSUBSCRIBED, deleted.group()));
                 yield ended;

@@ -17,6 +17,8 @@ import io.ternmq.jdbc.admin.GroupProgress.PartitionLag;
 import io.ternmq.jdbc.admin.GroupProgress.TopicLag;
 import io.ternmq.jdbc.consume.LiveMember;
 import io.ternmq.jdbc.consume.SubscriptionRows;
+import io.ternmq.jdbc.state.DeclaredGroupRows;
+import io.ternmq.jdbc.state.EntryRows;
 import io.ternmq.jdbc.topic.DiscardRows;
 import io.ternmq.jdbc.topic.Group;
 import io.ternmq.jdbc.topic.GroupUseRows;
@@ -166,18 +168,26 @@ record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
 
     @Override
     public GroupView put(String name, Change change) {
-        store(name, change);
+        declare(name, change);
         return get(name);
+    }
+
+    private void declare(String name, Change change) {
+        store(name, change);
+        var declared = new DeclaredGroupRows(new EntryRows(context.parts().dialect()));
+        context.await(context.parts().session().run("declaring a group", open -> declared.add(open, name)));
     }
 
     @Override
     public GroupView pause(String name, @Nullable Long durationMs) {
-        return put(context.catalog().group(name).name(), GroupPause.begin(durationMs, context.nowMs()));
+        store(context.catalog().group(name).name(), GroupPause.begin(durationMs, context.nowMs()));
+        return get(name);
     }
 
     @Override
     public GroupView resume(String name) {
-        return put(context.catalog().group(name).name(), GroupPause.RESUME);
+        store(context.catalog().group(name).name(), GroupPause.RESUME);
+        return get(name);
     }
 
     private void store(String name, Change change) {
@@ -359,7 +369,7 @@ record DatabaseGroupAdmin(AdminContext context) implements GroupAdmin {
                 .findGroup(settings.name())
                 .map(group -> settings(group).attributes())
                 .orElse(Map.of());
-        store(
+        declare(
                 settings.name(),
                 new Change(
                         settings.consumeEnabled(),

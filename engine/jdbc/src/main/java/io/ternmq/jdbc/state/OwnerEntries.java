@@ -23,6 +23,10 @@ public record OwnerEntries(EntryRows rows) {
                 .toList();
     }
 
+    boolean hasOwner(Connection connection, Kind kind, String name) throws SQLException {
+        return rows.get(connection, SPACE, kind + "/" + name).isPresent();
+    }
+
     /** Stores the owner if the claim allows it. Returns the entry's owner afterwards. */
     public Optional<String> claim(Connection connection, Claim claim, @Nullable String owner) throws SQLException {
         return rows.update(

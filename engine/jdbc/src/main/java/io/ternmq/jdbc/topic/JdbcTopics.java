@@ -11,6 +11,7 @@ import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.SqlTransaction;
 import io.ternmq.jdbc.sql.Statements.RowReader;
 import io.ternmq.jdbc.sql.TopicSize;
+import io.ternmq.jdbc.state.DeclaredGroupRows;
 import io.ternmq.jdbc.state.EntryRows;
 import io.ternmq.jdbc.state.OwnerEntries;
 import io.ternmq.protocol.message.PropertyNames;
@@ -637,6 +638,7 @@ public final class JdbcTopics {
             deleteProgress(connection, "grp = " + group.id());
             new FailureRows(dialect).deleteGroup(connection, group.id());
             groupAttributes.delete(connection, group.id());
+            new DeclaredGroupRows(new EntryRows(dialect)).remove(connection, name);
             new OwnerEntries(new EntryRows(dialect)).remove(connection, DefinitionAdmin.Kind.GROUP, name);
             dialect.update(
                     connection,
