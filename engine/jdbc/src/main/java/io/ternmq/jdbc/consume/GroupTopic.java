@@ -413,8 +413,9 @@ final class GroupTopic {
                 if (receive.byPriority() && !receive.result().isDone()) {
                     serve(receive);
                 }
-                if (receive.result().complete(List.of())) {
-                    removePending(receive);
+                // One that is no longer pending is about to get its messages, which must not miss it.
+                if (!receive.result().isDone() && removePending(receive)) {
+                    receive.result().complete(List.of());
                 }
             });
             if (isFirst || receive.byPriority()) {
@@ -459,8 +460,8 @@ final class GroupTopic {
         }
     }
 
-    private synchronized void removePending(PendingReceive receive) {
-        pendingReceives.remove(receive);
+    private synchronized boolean removePending(PendingReceive receive) {
+        return pendingReceives.remove(receive);
     }
 
     /**
@@ -501,7 +502,7 @@ final class GroupTopic {
                 pendingReceives.remove(first);
                 hasMore = !pendingReceives.isEmpty();
             }
-            if (!first.result().complete(messages)) { // the receive has timed out or was cancelled
+            if (!first.result().complete(messages)) { // the receive was cancelled
                 messages.forEach(each -> {
                     var _ = leases.release(each);
                 });
