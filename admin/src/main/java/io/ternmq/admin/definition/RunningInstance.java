@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An instance of an application that declares definitions; see {@link DefinitionAdmin#announce}.
+ * An instance of an application that declares definitions; see {@link io.ternmq.admin.DefinitionAdmin#announce}.
  *
  * @param rank higher for a revision that was first announced later
  * @param untilMs when it counts as stopped, unless it is announced again
