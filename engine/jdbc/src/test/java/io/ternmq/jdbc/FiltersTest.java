@@ -56,11 +56,12 @@ class FiltersTest {
             assertThat(lease(member).message().offset()).isEqualTo(2);
 
             DetachedLeases leases = engine.detachedLeases();
-            DetachedLeases.Id replaced = leases.detach(first);
+            DetachedLeases.Id taken = leases.detach(first);
             DetachedLeases.Id extended =
-                    leases.extend(replaced, Duration.ofHours(1)).join();
-            assertThatThrownBy(leases.ack(replaced)::join).hasCauseInstanceOf(LeaseLostException.class);
-            leases.ack(extended).join();
+                    leases.extend(taken, Duration.ofHours(1)).join();
+            leases.ack(taken).join();
+            assertThatThrownBy(leases.extend(extended, Duration.ofHours(1))::join)
+                    .hasCauseInstanceOf(LeaseLostException.class);
             assertThat(lease(member).message().offset()).isEqualTo(1);
         }
     }

@@ -1,5 +1,6 @@
 package io.ternmq.jdbc;
 
+import io.ternmq.Producer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -165,7 +166,8 @@ class SharedGroupTest {
         Duration minute = Duration.ofMinutes(1);
         first.admin()
                 .configureGroup(topic, settings -> settings.fairBy("tenant").attempts(2));
-        first.send(IntStream.range(0, count)
+        Producer patient = first.producer().timeout(minute).open();
+        patient.send(IntStream.range(0, count)
                 .mapToObj(i -> Message.to(topic).property("tenant", "t" + i).body("x".repeat(100_000)))
                 .toList());
         List<String> failed = new ArrayList<>();

@@ -82,7 +82,8 @@ public final class YamlTrees {
             Parser parser = new ParserImpl(
                     new StreamReader(metered(JSON_START.matcher(text).lookingAt() ? printable(text) : text)), options);
             for (Event event = next(parser); !event.is(Event.ID.StreamEnd); event = next(parser)) {
-                if (event instanceof NodeEvent node && value(parser, node, 0) instanceof Object document) {
+                Object document = event instanceof NodeEvent node ? value(parser, node, 0) : null;
+                if (document != null) {
                     documents.add(document);
                 }
             }
