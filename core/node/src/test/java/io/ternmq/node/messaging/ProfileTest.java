@@ -26,7 +26,7 @@ final class ProfileTest {
     @CsvSource({
         "REMOTING, false, false, false, 256",
         "GRPC,     true,  true,  true,  256",
-        "HTTP,     true,  true,  false, 32",
+        "HTTP,     true,  true,  false, 1000",
         "MQTT,     true,  true,  false, 32",
         "EMBEDDED, false, true,  false, 1000"
     })

@@ -255,7 +255,8 @@ public final class Json {
                         name, "repeated in line " + in.currentLocation().getLineNr(), "each key once");
             }
             // A message's body is kept byte for byte.
-            boolean isBody = in.nextToken() instanceof JsonToken value && value.isStructStart() && name.equals("body");
+            JsonToken value = in.nextToken();
+            boolean isBody = value != null && value.isStructStart() && name.equals("body");
             fields.put(name, isBody ? new Literal(in.captureValue().toString()) : tree(in));
         }
         return fields;

@@ -72,9 +72,10 @@ final class DefinitionGrants {
         return call.visibleItems(each -> switch (each.kind()) {
             case TOPIC -> user.mayViewTopic(each.name());
             case GROUP -> user.mayViewGroup(each.name());
-            case SCHEDULE ->
-                schedules.get(each.name()) instanceof ScheduleAdmin.Status status
-                        && ScheduleGrants.isVisible(call, status);
+            case SCHEDULE -> {
+                ScheduleAdmin.Status status = schedules.get(each.name());
+                yield status != null && ScheduleGrants.isVisible(call, status);
+            }
             case ALERT_CHANNEL, ALERT_RULE -> user.mayRead();
             case USER, QUOTA -> false;
         });
@@ -145,7 +146,8 @@ final class DefinitionGrants {
                 case GROUP -> requireGroup(user, change);
                 case SCHEDULE -> {
                     change.topics().forEach(topic -> ScheduleGrants.requireChange(user, topic));
-                    if (schedules.get(change.name()) instanceof ScheduleAdmin.Status stored) {
+                    ScheduleAdmin.Status stored = schedules.get(change.name());
+                    if (stored != null) {
                         ScheduleGrants.requireChange(
                                 user,
                                 ScheduleGrants.requireVisible(call, stored)
