@@ -134,7 +134,7 @@ class DefinitionsContractTest {
     @OnEachEngine
     void aSecondRunChangesNothingAndNoRunTouchesAnotherOwnersEntries(Setup setup) throws Exception {
         open(setup);
-        long seed = Long.getLong("ternmq.seed", setup.ordinal());
+        long seed = Long.getLong("ternmq.seed", setup.name().hashCode());
         var random = new Random(seed);
         int applied = 0;
         for (int step = 0; step < (setup == Setup.MEMORY ? 100 : 10); step++) {
