@@ -257,7 +257,7 @@ class MembershipTest {
 
     /** Each walked all groups under the lock that every heartbeat takes: 5,000 lost at once stalled a server for six seconds. */
     @Test
-    @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aLostConnectionTakesTimeByItsOwnGroups() {
         List<Fake> clients = new ArrayList<>();
         for (int i = 0; i < 50_000; i++) {

@@ -303,8 +303,10 @@ final class QueueModel {
         return guilty.failures.remove();
     }
 
+    /** A retried dead letter has left its key's order. */
     private static boolean sharesOrderingKey(Item item, Item other) {
         return item.hasOrderingKey
+                && Stream.of(item, other).noneMatch(each -> each.history.contains(Outcome.DEAD_LETTER.name()))
                 && (other.hasOrderingKey || other.path.equals(DIRECT))
                 && item.message.orderingGroup().isPresent()
                 && item.message.orderingGroup().equals(other.message.orderingGroup());
