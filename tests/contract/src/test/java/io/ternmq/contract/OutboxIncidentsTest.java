@@ -140,8 +140,16 @@ class OutboxIncidentsTest {
         String topic = "invoices-" + kind;
         try (TernMQ observer = SERVER.queue().open()) {
             observer.admin().putTopic(topic, 1);
+            long closingNanos;
             try (TernMQ job = open(SERVER.queue())) {
                 commit(job, 60, i -> Message.to(topic).orderingGroup("42").body(i + " ".repeat(i % 2 * 150_000)));
+                closingNanos = System.nanoTime();
+            }
+            // On a busy machine, closing may use up its ten seconds. It then leaves the rest to the next relay.
+            if (Duration.ofNanos(System.nanoTime() - closingNanos).toSeconds() >= 10) {
+                try (var _ = open(SERVER.queue())) {
+                    patiently().until(() -> Queries.number(url(), "SELECT count(*) FROM closing_waiting") == 0);
+                }
             }
 
             assertThat(stored(observer, topic))
