@@ -1,6 +1,5 @@
 package io.ternmq.jdbc;
 
-import io.ternmq.Producer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +8,7 @@ import io.ternmq.Health;
 import io.ternmq.Lag;
 import io.ternmq.Lease;
 import io.ternmq.Message;
+import io.ternmq.Producer;
 import io.ternmq.Receiver;
 import io.ternmq.StartAt;
 import io.ternmq.Subscription;

@@ -39,6 +39,7 @@ class HttpBrowseAccessTest {
             "/health/live",
             "/health/ready",
             API + "login",
+            API + "definitions",
             API + "topics",
             API + "groups",
             API + "dead-letters",

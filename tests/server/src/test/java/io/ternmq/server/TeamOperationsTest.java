@@ -287,7 +287,8 @@ class TeamOperationsTest {
             for (boolean mixesInOwnGroup : List.of(false, true)) {
                 Object outcome = call(team, operation, other, mixesInOwnGroup ? "shop-idle" : other.group());
                 if (!(outcome instanceof AdminException) && !mixesInOwnGroup) {
-                    assertThat(operation.isRead() || operation.name().startsWith("accounts."))
+                    // The sample definitions name nothing of the other team. TeamDefinitionsTest has some that do.
+                    assertThat(operation.isRead() || operation.name().matches("(accounts|definitions)\\..*"))
                             .as("%s is rejected", operation.name())
                             .isTrue();
                 }
@@ -477,6 +478,7 @@ class TeamOperationsTest {
                 case "deadLetters" -> target.deadLetterId();
                 case "timers" -> operation.name().equals("timers.next") ? "" : target.timer();
                 case "messages", "members" -> operation.name().equals("messages.tail") ? "" : target.messageId();
+                case "definitions" -> "x"; // an announcement returns the revision that it was given
                 default -> target.name();
             };
         } else if (type == long.class && (area.equals("jobs") || area.equals("transactions"))) {

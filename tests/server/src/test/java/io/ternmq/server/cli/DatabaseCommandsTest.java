@@ -58,7 +58,7 @@ class DatabaseCommandsTest {
         Files.writeString(file, exported.replace("retriesMax: 16", "retriesMax: 15"));
         tern.succeed("apply " + file);
         assertThat(tern.out()).isEqualTo("updated group billing: retriesMax 16 -> 15\n1 change applied\n");
-        Files.writeString(file, exported + "users: [{name: shop}]\n");
+        Files.writeString(file, Files.readString(file) + "users: [{name: shop}]\n");
         tern.succeed("apply " + file);
         assertThat(tern.out()).contains("note: users: not applied");
         Files.delete(file);

@@ -37,6 +37,7 @@ class ManualExamplesTest {
             import io.ternmq.spring.*;
             import io.ternmq.spring.test.*;
             import io.ternmq.web.TernConsole;
+            import java.nio.file.Path;
             import java.time.*;
             import java.util.Map;
             import org.junit.jupiter.api.Test;

@@ -117,7 +117,7 @@ class StartTest {
                 "queue=${nowhere} | address: '${nowhere}'",
                 "ternmq.settings.flusch=async | setting: 'flusch'",
                 "ternmq.transactions=joined | ternmq.transactions: joined with the address 'mem:'",
-                "ternmq.consumer.concurrency=0 | group 'small': concurrency: 0 (expected: 1 to 1024)"
+                "ternmq.consumer.concurrency=0 | group 'small': concurrency: 0 (expected: 1 to 100000)"
             })
     void startupErrorsAreReportedInAFewLines(String settings, String expected, CapturedOutput output) {
         assertThatThrownBy(() ->
