@@ -22,8 +22,7 @@ public final class BackupWait {
         while (status.running() != null) {
             progress.accept(status.running());
             try {
-                // Poll, because the server sends no notification.
-                Thread.sleep(POLL_MS);
+                Thread.sleep(POLL_MS); // the server sends no notification
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw failed("interrupted; the backup continues");

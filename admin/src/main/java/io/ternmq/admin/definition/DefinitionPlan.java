@@ -152,7 +152,7 @@ public final class DefinitionPlan {
                         .forEach(channel -> requireKept("alert rule " + name, "channel", channel, channels)));
     }
 
-    /** The deletion of a topic takes its schedules with it, whoever owns them. */
+    /** Deleting a topic also deletes its schedules, even those of another owner. */
     private void checkSchedules(SectionPlan<ScheduleBody> schedules, SectionPlan<TopicEntry> topics) {
         schedules.requireWithin(LimitKind.SCHEDULES);
         schedules.remaining().forEach((name, each) -> requireKept("schedule " + name, "topic", each.topic(), topics));

@@ -98,7 +98,7 @@ public final class WorkersLoad {
                     handled.increment();
                 })
                 .start()) {
-            Thread.sleep(Duration.ofSeconds(WARM_UP_SECONDS));
+            Thread.sleep(Duration.ofSeconds(WARM_UP_SECONDS)); // until all handlers have started
             long before = handled.sum();
             long startNs = System.nanoTime();
             Thread.sleep(Duration.ofSeconds(seconds)); // the measured interval

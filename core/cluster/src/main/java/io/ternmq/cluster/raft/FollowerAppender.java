@@ -169,7 +169,7 @@ final class FollowerAppender extends LogAppenderBase {
     }
 
     private void pauseAfterFailure() throws InterruptedException {
-        Thread.sleep(failureCount.get() <= QUICK_RETRIES ? 1 : RETRY_PAUSE_MS);
+        Thread.sleep(failureCount.get() <= QUICK_RETRIES ? 1 : RETRY_PAUSE_MS); // a follower announces no return
     }
 
     private void replicate(Connection current, GrpcFollower grpc) throws IOException, InterruptedException {
@@ -262,7 +262,7 @@ final class FollowerAppender extends LogAppenderBase {
             failureCount.set(0);
         }
         if (shouldNotifyToInstallSnapshot() != null) {
-            Thread.sleep(NOTIFICATION_PAUSE_MS);
+            Thread.sleep(NOTIFICATION_PAUSE_MS); // the follower reports its copy only when asked
         }
     }
 

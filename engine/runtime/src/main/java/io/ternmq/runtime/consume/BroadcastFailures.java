@@ -3,7 +3,7 @@ package io.ternmq.runtime.consume;
 import io.ternmq.engine.StoredMessage;
 import java.util.concurrent.CompletableFuture;
 
-/** The failures of a broadcast consumer, which logs a failed message and goes on. Thread-safe. */
+/** The failures of a broadcast consumer, which logs a failed message and continues. Thread-safe. */
 record BroadcastFailures(String group, FailureLog log) implements ReadFailurePolicy {
 
     @Override
