@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** A message's body in a document: a string, or any other JSON value. It is no record, because it has no fields there. */
+/** A message's body in a document: a string, or any other JSON value. As a record, it would be exported with fields. */
 public final class BodyValue {
 
     private final String text;

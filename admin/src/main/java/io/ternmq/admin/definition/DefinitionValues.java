@@ -78,7 +78,7 @@ public final class DefinitionValues {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Returns a tree as JSON on one line. This module has no library for that, since every application has it. */
+    /** Returns a tree as JSON on one line. Every application loads this module, so it has no JSON library. */
     public static String json(@Nullable Object tree) {
         return switch (tree) {
             case null -> "null";

@@ -23,7 +23,7 @@ final class AppendPacing {
     static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     static final long BUSY_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    /** The time that an urgent proposal may need until it is committed, and every follower knows that. */
+    /** How long intervals stay short after an urgent proposal, so that all followers soon learn of its commit. */
     static final long URGENCY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final NanoClock clock;

@@ -216,7 +216,8 @@ public final class Replica implements EntryCommitter {
         if (leadingTerm != term) {
             own.lose();
         } else {
-            // Clients wait for each node's catalog. A change is published after its commit, and so before this batch.
+            // Clients wait for each node's catalog. A change is published after its commit, so the next batch is
+            // urgent.
             long catalogVersion = catalog.version() + catalog.settingsVersion();
             target.propose(part, catalogVersion != proposedCatalogVersion);
             proposedCatalogVersion = catalogVersion;

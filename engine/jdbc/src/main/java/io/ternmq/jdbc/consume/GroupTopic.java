@@ -413,7 +413,7 @@ final class GroupTopic {
                 if (receive.byPriority() && !receive.result().isDone()) {
                     serve(receive);
                 }
-                // One that is no longer pending is about to get its messages, which must not miss it.
+                // If serve() has removed this receive, it has leased messages for it, and will complete it.
                 if (!receive.result().isDone() && removePending(receive)) {
                     receive.result().complete(List.of());
                 }

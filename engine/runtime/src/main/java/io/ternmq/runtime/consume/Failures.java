@@ -40,7 +40,7 @@ final class Failures {
 
     /**
      * Passes each message of a call that has thrown to one of the outcomes. A message is never given up for a failure
-     * that it shares with others, but tried alone. That costs one more call in its whole life, even in an outage.
+     * that it shares with others, but tried alone. That adds one call for each message, even in an outage.
      */
     static <T> void settle(List<T> messages, Ordering ordering, Throwable failure, Outcomes<T> outcomes) {
         var shares = new IdentityHashMap<Throwable, Integer>();

@@ -70,7 +70,7 @@ public final class DefinitionFiles {
         } catch (IllegalArgumentException malformed) {
             throw invalid(origin, malformed.getMessage());
         }
-        if (documents.isEmpty()) { // as after a failed step of a pipeline, which pruning must not take at its word
+        if (documents.isEmpty()) { // a failed step of a pipeline can leave an empty file
             throw invalid(origin, "documents: 0 (expected: at least one, such as {})");
         }
         var references = References.of(variables, name -> content(directory, name));
