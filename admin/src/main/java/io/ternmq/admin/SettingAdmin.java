@@ -16,7 +16,7 @@ public interface SettingAdmin {
      * @param value a duration always has its unit
      * @param source {@code default}, a flag, the name of a file or registry, or {@link #LIVE}
      * @param expected describes the valid values
-     * @param warning why the value is probably a mistake, such as a missing unit; null if it is plausible
+     * @param warning null, except from a node of 0.6 with a duration that lacks its unit
      * @param configured the value after a {@link #reset}; null unless the source is {@link #LIVE}
      */
     record SettingView(

@@ -45,7 +45,7 @@ public record SettingsCheck(String starts, String logins, List<String> warnings)
      */
     public static SettingsCheck run(ServerConfig config, Instant now) throws IOException {
         Path data = Path.of(config.get(ServerSetting.DATA_DIR));
-        List<String> warnings = new ArrayList<>(config.warnings());
+        List<String> warnings = new ArrayList<>();
         requireWritable(data);
         ListenPorts.checkHost(config);
         String starts;

@@ -59,11 +59,6 @@ public enum ProblemKind {
             "acknowledged messages can be lost with the container, the machine or the network",
             "move data.dir to a persistent block device"),
     SLOW_FSYNC(Weight.ADVICE, "fsync", "every send waits for an fsync", "use an SSD that no other busy program shares"),
-    SETTING_DOUBTFUL(
-            Weight.WARNING,
-            "settings",
-            "the value is probably a thousand times smaller than was meant",
-            "set it again with a unit"),
     CLOCK_BEHIND(
             Weight.DEGRADING,
             "clock",

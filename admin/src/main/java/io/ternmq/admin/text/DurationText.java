@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses and formats durations: {@code 90s}, {@code 3 days}, {@code 1h30m}, {@code 6mo}, {@code PT72H}. Only a
- * setting may be a number without a unit, in milliseconds. A month has 30 days, and a year 365.
+ * Parses and formats durations: {@code 90s}, {@code 3 days}, {@code 1h30m}, {@code 6mo}, {@code PT72H}. Only 0
+ * needs no unit. A month has 30 days, and a year 365.
  *
  * <p>The case of letters does not matter, except in {@code 6M}, which is written for both minutes and months. It means
  * minutes where six months would be too long for the caller, and is rejected elsewhere.
@@ -20,7 +20,6 @@ import java.util.regex.Pattern;
 public final class DurationText {
     public static final String UNITS = "ms, s, m, h, d, w, mo, y";
 
-    private static final long SECOND_MS = 1_000;
     private static final long DAY_MS = 86_400_000;
     private static final int MONTH_DAYS = 30;
     private static final int YEAR_DAYS = 365;
@@ -44,7 +43,7 @@ public final class DurationText {
     private static final Pattern PART = Pattern.compile("(\\d{1,18})\\h*([a-zA-Z]+)\\h*");
     private static final Pattern UPPER_CASE_M = Pattern.compile("(?<!\\d)(\\d{1,18})\\h*M(?![a-zA-Z])");
     private static final Pattern FRACTION = Pattern.compile("\\d*[.,]\\d+\\h*[a-zA-Z]*");
-    private static final Pattern PORTABLE = Pattern.compile("(?i)\\d{1,9}( ?(ms|s|m|min|h|d))?");
+    private static final Pattern PORTABLE = Pattern.compile("(?i)0|\\d{1,9} ?(ms|s|m|min|h|d)");
 
     private record Unit(long ms, String name, Pattern spellings) {
         Unit(long ms, String name, String spellings) {
@@ -66,7 +65,7 @@ public final class DurationText {
         }
         try {
             if (NUMBER.matcher(value).matches()) {
-                return Optional.of(Duration.ofMillis(Long.parseLong(value)));
+                return lacksUnit(value) ? Optional.empty() : Optional.of(Duration.ZERO);
             }
             // toMillis throws for a value that callers could not convert.
             return (isIso(value) ? iso(value) : parts(value))
@@ -76,21 +75,9 @@ public final class DurationText {
         }
     }
 
-    /** Like {@link #parse}, but rejects a number without a unit, except 0. For requests, commands and definitions. */
-    public static Optional<Duration> parseWithUnit(String text, Duration longest) {
-        return lacksUnit(text) ? Optional.empty() : parse(text, longest);
-    }
-
     /** Returns whether the text is only a number, and its unit would matter. */
     public static boolean lacksUnit(String text) {
         return NUMBER.matcher(text.strip()).matches() && !text.strip().matches("0+");
-    }
-
-    /** Like {@link #cause}, for {@link #parseWithUnit}. */
-    public static String causeWithUnit(String text, Duration longest) {
-        return lacksUnit(text)
-                ? "; the unit is missing: write " + text.strip() + "s or " + text.strip() + "ms"
-                : cause(text, longest);
     }
 
     /**
@@ -100,9 +87,9 @@ public final class DurationText {
      * @throws AdminException unless it is a duration with a unit
      */
     public static Duration require(String field, String text, String expected) {
-        return parseWithUnit(text, FIELD_MAX)
+        return parse(text, FIELD_MAX)
                 .filter(duration -> duration.compareTo(FIELD_MAX) <= 0)
-                .orElseThrow(() -> AdminException.invalidValue(field, text, expected + causeWithUnit(text, FIELD_MAX)));
+                .orElseThrow(() -> AdminException.invalidValue(field, text, expected + cause(text, FIELD_MAX)));
     }
 
     /** Like {@link #format}, but 0 is {@code 0s}, as REST and definitions show it. */
@@ -110,9 +97,9 @@ public final class DurationText {
         return ms == 0 ? "0s" : format(ms);
     }
 
-    /** Parses a value that has been accepted and stored. Older versions accepted M as minutes everywhere. */
+    /** Parses a stored value. Older versions accepted M as minutes everywhere, and a number as milliseconds. */
     public static Optional<Duration> parseStored(String text) {
-        return parse(text, Duration.ZERO);
+        return parse(lacksUnit(text) ? text.strip() + "ms" : text, Duration.ZERO);
     }
 
     /** Returns what to append to the expectation of a rejected text: "; " and the cause, or nothing if it is plain. */
@@ -120,6 +107,9 @@ public final class DurationText {
         String value = text.strip();
         if (value.length() > CHARS_MAX) {
             return "";
+        }
+        if (lacksUnit(value)) {
+            return "; the unit is missing: write " + value + "s or " + value + "ms";
         }
         return ambiguousNumber(value, longest)
                 .map(n -> "; M is ambiguous: write " + n + "m for minutes or " + n + "mo for months")
@@ -134,29 +124,6 @@ public final class DurationText {
         return PORTABLE.matcher(text).matches()
                 ? text
                 : parseStored(text).map(value -> format(value.toMillis())).orElse(text);
-    }
-
-    /** Returns a number without a unit with the unit that it stands for, and any other text unchanged. */
-    public static String withUnit(String text) {
-        return lacksUnit(text) ? format(Long.parseLong(text.strip())) : text;
-    }
-
-    /**
-     * Returns a warning if the text is a number without a unit that was probably meant as seconds.
-     * That is assumed if it would be nearer to the usual value, by ratio, as seconds than as milliseconds.
-     *
-     * @param name the setting, for the warning
-     * @param usualMs the setting's default; if that is 0, any number that is not a whole second is implausible
-     */
-    public static Optional<String> implausible(String name, String text, long usualMs) {
-        String value = text.strip();
-        long ms = NUMBER.matcher(value).matches() ? Long.parseLong(value) : 0;
-        boolean isImplausible = usualMs == 0 ? ms % SECOND_MS != 0 : ms > 0 && ms < usualMs / Math.sqrt(SECOND_MS);
-        return isImplausible
-                ? Optional.of(name + ": " + value + " has no unit, so it means " + format(ms)
-                        + (usualMs == 0 ? "" : " (the default is " + format(usualMs) + ")") + ". For seconds, write "
-                        + value + "s")
-                : Optional.empty();
     }
 
     /** Formats milliseconds in the largest unit that divides them evenly, up to days. */

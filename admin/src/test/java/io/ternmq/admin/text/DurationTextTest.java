@@ -13,7 +13,7 @@ class DurationTextTest {
 
     @ParameterizedTest
     @CsvSource({
-        "1500, PT1.5S",
+        "0, PT0S",
         "500MS, PT0.5S",
         "6m, PT6M",
         "6 MIN, PT6M",
@@ -36,7 +36,7 @@ class DurationTextTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "h", "-1s", "1.5h", "1,000s", "1h30", "30m1h", "1h1h", "P", "P-1D", "999999999999y"})
+    @ValueSource(strings = {"", "300", "h", "-1s", "1.5h", "1,000s", "1h30", "30m1h", "1h1h", "P", "P-1D", "999999999999y"})
     void rejectsInvalidDurations(String text) {
         assertThat(DurationText.parse(text, TEN_YEARS)).isEmpty();
     }
@@ -55,7 +55,7 @@ class DurationTextTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"6mo, 180d", "1h30m, 90m", "72h, 72h", "forever, forever"})
+    @CsvSource({"6mo, 180d", "1h30m, 90m", "72h, 72h", "3000, 3s", "forever, forever"})
     void aStoredTextUsesTheUnitsOfOlderVersions(String text, String stored) {
         assertThat(DurationText.portable(text)).isEqualTo(stored);
     }

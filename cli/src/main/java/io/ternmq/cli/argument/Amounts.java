@@ -24,10 +24,6 @@ public final class Amounts {
     }
 
     public static Duration duration(String option, String text, Quantity type) {
-        if (DurationText.lacksUnit(text)) {
-            throw new UsageException(option + ": '" + text + "' (expected: " + type.expectation()
-                    + DurationText.causeWithUnit(text, Duration.ZERO) + ")");
-        }
         return Duration.ofMillis(parse(option, text, type));
     }
 

@@ -39,7 +39,6 @@ final class SettingCommands extends HelpOption {
                     boolean onlyLive) {
         List<SettingView> all =
                 server.administer(context, admin -> admin.settings().list());
-        all.forEach(this::warn);
         return context.print(
                 common,
                 listing(all.stream()
@@ -76,15 +75,7 @@ final class SettingCommands extends HelpOption {
         return print(server.administer(context, admin -> admin.settings().reset(key)), common);
     }
 
-    private void warn(SettingView setting) {
-        if (setting.warning() != null) {
-            context.console().err().println("Warning: " + setting.warning());
-            context.console().err().flush();
-        }
-    }
-
     private int print(SettingView setting, CommonOptions common) {
-        warn(setting);
         return context.print(
                 common,
                 listing(List.of(setting)).objects().get(0),

@@ -66,18 +66,6 @@ public record Quantity(Kind kind, long min, long max, String zeroMeans) implemen
                 : "units: " + DurationText.UNITS + DurationText.cause(rejected, longest());
     }
 
-    @Override
-    public String shown(String text) {
-        return kind == Kind.SIZE ? text : DurationText.withUnit(text);
-    }
-
-    @Override
-    public Optional<String> warning(String name, String text, String defaultText) {
-        return kind == Kind.SIZE
-                ? Optional.empty()
-                : DurationText.implausible(name, text, parse(defaultText).orElse(0L));
-    }
-
     /** Also turns the M that older versions have stored into m, which is what it meant to them. */
     @Override
     public String portable(String text) {

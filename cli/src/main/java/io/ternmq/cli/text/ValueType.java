@@ -16,16 +16,6 @@ public interface ValueType<T> {
         return "";
     }
 
-    /** Returns a valid text as it is shown to users, which may add its unit. */
-    default String shown(String text) {
-        return text;
-    }
-
-    /** Returns a warning if a valid text is probably not what its author meant. */
-    default Optional<String> warning(String name, String text, String defaultText) {
-        return Optional.empty();
-    }
-
     /** Returns a valid text in a notation that every version reads, for storing it. */
     default String portable(String text) {
         return text;

@@ -107,8 +107,6 @@ record ClientSettings(
         }
 
         long milliseconds(String name, long defaultValue, long max) {
-            DurationText.implausible(name, settings.getOrDefault(name, ""), defaultValue)
-                    .ifPresent(LoggerFactory.getLogger(ClientSettings.class)::warn);
             return inRange(
                     name,
                     defaultValue,
@@ -120,7 +118,11 @@ record ClientSettings(
 
         private long inRange(
                 String name, long defaultValue, long max, Function<String, Optional<Long>> parser, String expected) {
-            String value = text(name, Long.toString(defaultValue));
+            known.add(name);
+            String value = settings.get(name);
+            if (value == null) {
+                return defaultValue;
+            }
             return parser.apply(value)
                     .filter(number -> number >= 1 && number <= max)
                     .orElseThrow(() -> invalid(name, value, expected));

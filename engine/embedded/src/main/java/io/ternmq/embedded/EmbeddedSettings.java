@@ -197,8 +197,6 @@ record EmbeddedSettings(
         if (value == null) {
             return defaultValue;
         }
-        DurationText.implausible(name, value, defaultValue.toMillis())
-                .ifPresent(LoggerFactory.getLogger(EmbeddedSettings.class)::warn);
         return Quantities.time(value)
                 .filter(time -> time.compareTo(DURATION_MIN) >= 0 && time.compareTo(DURATION_MAX) <= 0)
                 .orElseThrow(() -> new IllegalArgumentException(

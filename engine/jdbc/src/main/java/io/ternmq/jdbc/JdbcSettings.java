@@ -165,9 +165,6 @@ record JdbcSettings(
     private static Duration time(
             Map<String, String> settings, String name, String otherwise, Duration min, Duration max) {
         String value = settings.getOrDefault(name, otherwise);
-        DurationText.parseStored(otherwise)
-                .flatMap(usual -> DurationText.implausible(name, value, usual.toMillis()))
-                .ifPresent(LoggerFactory.getLogger(JdbcSettings.class)::warn);
         return DurationText.parse(value, max)
                 .filter(time -> time.compareTo(min) >= 0 && time.compareTo(max) <= 0)
                 .orElseThrow(() -> new IllegalArgumentException(

@@ -25,12 +25,6 @@ public record LiveSettingAdmin(LiveSettings settings, SettingStore store) implem
             throw AdminException.invalid(key + ": " + value.length() + " characters (expected: "
                     + setting.type().expectation() + ")");
         }
-        if (setting.type() instanceof Quantity type
-                && type.kind() != Quantity.Kind.SIZE
-                && DurationText.lacksUnit(value)) {
-            throw AdminException.invalid(key + ": " + value + " (expected: " + type.expectation()
-                    + DurationText.causeWithUnit(value, Duration.ZERO) + ")");
-        }
         try {
             var _ = setting.parse(value.trim(), SOURCE);
         } catch (SettingException invalid) {

@@ -44,7 +44,6 @@ public final class LiveSettings {
     private volatile ServerConfig withoutChanges;
     private volatile ServerConfig current;
     private volatile LiveLimits limits;
-    private volatile List<HealthProblem> doubts;
 
     /** @param hasLog false for a queue in a database, which stores no settings */
     public LiveSettings(ServerConfig configured, boolean hasLog) {
@@ -56,8 +55,6 @@ public final class LiveSettings {
         if (configured.isSet(ServerSetting.LOGGING_LEVEL)) {
             LogLevel.apply(configured);
         }
-        this.doubts = doubts(configured);
-        configured.warnings().forEach(LOG::warn);
     }
 
     static StateKey<String> storedKey(Setting<?> setting) {
@@ -66,24 +63,6 @@ public final class LiveSettings {
 
     public ServerConfig current() {
         return current;
-    }
-
-    /** Returns a problem for each setting whose value probably lacks a unit. */
-    public List<HealthProblem> problems() {
-        return doubts;
-    }
-
-    public boolean isRetentionDoubtful() {
-        List<HealthProblem> all = doubts;
-        return !all.isEmpty()
-                && all.stream().anyMatch(doubt -> doubt.subject().equals(ServerSetting.RETENTION_TIME.key()));
-    }
-
-    private static List<HealthProblem> doubts(ServerConfig config) {
-        return ServerSetting.all().stream()
-                .flatMap(setting -> config.warning(setting).stream()
-                        .map(warning -> ProblemKind.SETTING_DOUBTFUL.at(setting.key(), warning)))
-                .toList();
     }
 
     public LiveLimits limits() {
@@ -164,10 +143,10 @@ public final class LiveSettings {
         update(isLoaded);
     }
 
-    /** Returns the configured retention time; empty if none is set, or it probably lacks a unit. */
+    /** Returns the configured retention time; empty if none is set. */
     public synchronized OptionalLong retentionToStore() {
         Setting<Long> time = ServerSetting.RETENTION_TIME;
-        return configured.isSet(time) && configured.warning(time).isEmpty()
+        return configured.isSet(time)
                 ? OptionalLong.of(configured.get(time))
                 : OptionalLong.empty();
     }
@@ -196,7 +175,6 @@ public final class LiveSettings {
                 LOG.warn("Ignoring a stored setting: {}", ofAnotherVersion.getMessage());
             }
         }
-        doubts = doubts(after); // before the shards learn of a doubtful retention time
         current = after;
         isLoaded = isNowLoaded;
         limits = LiveLimits.of(after, isNowLoaded);
@@ -206,9 +184,8 @@ public final class LiveSettings {
                 LOG.info(
                         "Setting {} is now {} (source: {})",
                         setting.key(),
-                        setting.type().shown(value.text()),
+                        value.text(),
                         value.source());
-                after.warning(setting).ifPresent(LOG::warn);
             }
         }
         if (!after.rawValue(ServerSetting.LOGGING_LEVEL).equals(before.rawValue(ServerSetting.LOGGING_LEVEL))) {
@@ -226,14 +203,14 @@ public final class LiveSettings {
         ServerConfig.RawValue value = config.rawValue(setting);
         return new SettingView(
                 setting.key(),
-                setting.type().shown(value.text()),
+                value.text(),
                 value.source(),
                 setting.doc(),
                 setting.type().expectation(),
                 hasLog && ServerSetting.live().contains(setting),
-                config.warning(setting).orElse(null),
+                null,
                 value.source().equals(SettingAdmin.LIVE)
-                        ? setting.type().shown(withoutChanges.rawValue(setting).text())
+                        ? withoutChanges.rawValue(setting).text()
                         : null);
     }
 }

@@ -92,24 +92,6 @@ public final class ServerConfig {
         return certificates;
     }
 
-    /** Returns a warning if a setting's value is valid, but probably not what its author meant. */
-    Optional<String> warning(Setting<?> setting) {
-        if (!isSet(setting)) {
-            return Optional.empty();
-        }
-        String pause = setting.equals(ServerSetting.RETENTION_TIME) ? ". Retention waits an hour for a correction" : "";
-        return setting.type()
-                .warning(setting.key(), rawValue(setting).text(), setting.defaultText())
-                .map(warning -> warning + pause);
-    }
-
-    /** Returns the {@linkplain #warning warnings} of all settings. */
-    public List<String> warnings() {
-        return ServerSetting.all().stream()
-                .flatMap(setting -> warning(setting).stream())
-                .toList();
-    }
-
     public boolean isSet(Setting<?> setting) {
         return rawValueByKey.containsKey(setting.key());
     }

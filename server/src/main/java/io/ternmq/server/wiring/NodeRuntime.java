@@ -76,7 +76,6 @@ public final class NodeRuntime implements AutoCloseable {
                 new Node(router, authentication, budget.openForNode(clock), readers, clock), plan, settings, nanoClock);
         this.inspector = NodeInspector.ofServer(settings, clock, nanoClock);
         services.problems().watchFiles(inspector::problems);
-        services.node().problems().watch(settings::problems);
         this.rpcLoops = loops.loops().stream()
                 .map(loop -> new CallerLoop(loop, () -> {}))
                 .toList();

@@ -75,11 +75,10 @@ public final class ShardServer implements AutoCloseable {
                             shard.catalog().groups());
             // The holds apply even if this shard or node does not serve MQTT, because the stored sessions remain.
             var holds = new MetadataHolds(runtime.node().router().metadata(), settings);
-            shard.setHolds(new DoubtfulRetention(
-                    settings,
+            shard.setHolds(
                     cluster.first() == null
                             ? MetadataHolds.ofMetadataShard(shard.catalog(), cluster.knowsAllShards())
-                            : holds));
+                            : holds);
             shard.setAuditRetention(plan.audit());
             shard.start();
             if (cluster.first() == null) {

@@ -54,37 +54,6 @@ class RetentionHoldsTest {
     }
 
     @Test
-    @Tag("slow")
-    void aRetentionTimeWithoutAUnitIsReportedAndDeletesNothingForAnHour() throws Exception {
-        int port = NodePorts.find(1).get(0);
-        var api = new HttpApi(port - 3, "");
-        String broker = BROKERS.get(0);
-        try (var _ = startHurried(settings("data", port, "server.shards=2", "log.retention-time=3600"))) {
-            api.text("PUT", "topics/ticks", "{\"partitions\": 1}");
-            api.text("PUT", "topics/orders", "{\"partitions\": 1}");
-            for (int i = 0; i < 8; i++) {
-                send(api, "orders", broker, 30_000);
-            }
-
-            assertThat(api.text("GET", "settings", "")).contains("Retention waits an hour");
-            assertThat(api.text("GET", "problems", "")).contains("setting-doubtful");
-            for (int minute = 1; minute < 55; minute++) {
-                aheadMs.addAndGet(60_000);
-                send(api, "ticks", broker, 1);
-                assertThat(messages(api, "orders", broker)).isEqualTo(8);
-            }
-
-            patiently(() -> {
-                aheadMs.addAndGet(30_000);
-                send(api, "ticks", broker, 1);
-                assertThat(messages(api, "orders", broker)).isLessThan(8);
-            });
-            api.text("PUT", "settings/log.retention-time", "{\"value\": \"3600s\"}");
-            assertThat(api.text("GET", "problems", "")).doesNotContain("setting-doubtful");
-        }
-    }
-
-    @Test
     @Tag("soak")
     void aRestoredServerKeepsThemAfterTheHoldOfTheRestore() throws Exception {
         int port = NodePorts.find(1).get(0);

@@ -10,7 +10,6 @@ export default {
   'disk-unusable': ['磁盘不可用', '该节点可能无法存储消息', '检查存储卷、挂载情况以及 data.dir 的权限'],
   'unsafe-storage': ['存储不可靠', '容器、机器或网络故障时，已确认的消息可能丢失', '将 data.dir 移到持久化的块设备上'],
   'slow-fsync': ['fsync 缓慢', '每次发送都要等待 fsync', '使用 SSD，且不要与其他繁忙的程序共用'],
-  'setting-doubtful': ['设置值可疑', '该值可能比本意小一千倍', '带上单位重新设置'],
   'clock-behind': ['时钟落后', '时钟追上之前，延时会变长', '用 NTP 同步系统时钟'],
 
   'no-leader': ['没有 Leader', '发往该分片的请求会失败', '启动已宕机的节点；tern cluster status 会显示哪些节点有响应'],

@@ -31,7 +31,6 @@ public final class Deduplication {
     /** Returns the window in milliseconds, or a negative number if the text is invalid. */
     private static long parse(String text) {
         return DurationText.parse(text, Duration.ofMillis(WINDOW_MS_MAX))
-                .filter(window -> text.chars().anyMatch(Character::isLetter))
                 .map(Duration::toMillis)
                 .filter(ms -> ms > 0 && ms <= WINDOW_MS_MAX)
                 .orElse(-1L);

@@ -98,7 +98,6 @@ public record TopicRetention(long timeMs, boolean untilConsumed, long bytes) {
             return UNLIMITED;
         }
         return DurationText.parse(text, longest)
-                .filter(time -> text.chars().anyMatch(Character::isLetter)) // a unit is required
                 .map(Duration::toMillis)
                 .filter(ms -> ms >= TIME_MS_MIN && ms <= TIME_MAX.toMillis())
                 .orElse(INVALID);

@@ -109,10 +109,10 @@ public record Parameter<T>(
                 "string",
                 expected,
                 doc,
-                text -> DurationText.parseWithUnit(text, max)
+                text -> DurationText.parse(text, max)
                         .filter(duration -> duration.compareTo(max) <= 0)
                         .orElseThrow(() -> ProblemException.invalid(
-                                name, text, expected + DurationText.causeWithUnit(text, max))));
+                                name, text, expected + DurationText.cause(text, max))));
     }
 
     /** Formats a duration in whole hours, seconds or milliseconds. */

@@ -78,19 +78,12 @@ class ServerCheckTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "log.retention-time=3600, true",
-        "log.retention-time=2592000, true",
-        "log.retention-time=86400000, false",
-        "log.retention-time=3600s, false",
-        "backup.grace=0, false",
-        "cluster.election-timeout=1500, false",
-        "mqtt.keep-alive-max=1200, true"
-    })
-    void aDurationThatWasProbablyMeantInSecondsIsAWarning(String setting, boolean isWarned) {
-        assertThat(check("--set " + setting)).as(tern::err).isZero();
+    @CsvSource({"log.retention-time, 3600", "cluster.election-timeout, 1500"})
+    void aDurationWithoutAUnitIsRejected(String setting, String number) {
+        assertThat(check("--set " + setting + "=" + number)).isNotZero();
+        assertThat(tern.err()).contains(setting, "write " + number + "s or " + number + "ms");
 
-        assertThat(tern.err().contains("has no unit")).as(tern::err).isEqualTo(isWarned);
+        assertThat(check("--set backup.grace=0 --set " + setting + "=" + number + "ms")).as(tern::err).isZero();
     }
 
     @Test

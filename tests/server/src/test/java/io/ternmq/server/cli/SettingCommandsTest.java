@@ -28,7 +28,7 @@ class SettingCommandsTest {
 
                 assertThat(tern.run("settings", "set", "log.retention-time", "3600", connect))
                         .isNotZero();
-                assertThat(tern.err()).contains("log.retention-time: 3600 ", "write 3600s");
+                assertThat(tern.err()).contains("log.retention-time: '3600' ", "write 3600s");
                 assertThat(tern.run("settings", "set", "log.retention-time", "7d", connect))
                         .isZero();
                 assertThat(tern.out()).isEqualToIgnoringNewLines("log.retention-time = 7d (live)");

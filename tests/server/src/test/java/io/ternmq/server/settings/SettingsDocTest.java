@@ -105,11 +105,7 @@ class SettingsDocTest {
         | size | `1048576`, `64MiB`, `64mb`, `64 M`, `20Gi` | B, KiB, MiB, GiB, TiB; each is 1,024 of the one before, also as KB, MB, GB, TB |
         | duration | `90s`, `3 days`, `1h30m`, `2w`, `6mo`, `1y`, `PT72H` | ms, s, m, h, d, w, mo (30 days), y (365 days) |
 
-        - Numbers are whole. A duration other than 0 needs a unit. Only in the configuration of a server or a client may it
-          lack one, and is then in milliseconds.
-        - A setting is always shown with its unit. If a number without one is implausibly small, such as a retention time of
-          `3600`, then `tern settings`, `--check`, the console and the log warn of it. The value still applies, but such
-          a retention time [deletes nothing for an hour](problems.md#setting-doubtful).
+        - Numbers are whole. A duration other than 0 needs a unit, except in Spring's own notation for its properties.
         - The case of letters does not matter, in `TRUE` and `Async` neither. **The exception is `6M`.** Where it could mean
           six months, as in a retention time, it is rejected: write `6m` or `6mo`. Elsewhere it means minutes.
         - Topic attributes and live settings are stored in units up to days, so `6mo` is shown as `180d`.
