@@ -63,10 +63,12 @@ public interface DefinitionAdmin {
      * Records, for two minutes, that an instance of an application runs with a revision of its definitions. Returns the
      * revisions of the owner's running instances, in the order in which they were first announced.
      *
+     * @param user a server replaces it with the caller's name. Each user has its own instances, so that no team can delay
+     *     another's deployment
      * @param revision null if the instance stops
      */
     @Requires(Role.OPERATOR)
-    List<String> announce(String owner, String instance, @Nullable String revision);
+    List<String> announce(String user, String owner, String instance, @Nullable String revision);
 
     /** The kinds of entries, in the order in which they are stored. */
     enum Kind {

@@ -59,7 +59,7 @@ public record DefinitionRules(
 
         void own(@Nullable String owner, List<Claim> claims);
 
-        List<String> announce(String owner, String instance, @Nullable String revision);
+        List<String> announce(String user, String owner, String instance, @Nullable String revision);
     }
 
     /** Throws unless the text can be the name of an owner, an instance or a revision. */
@@ -96,13 +96,13 @@ public record DefinitionRules(
     }
 
     @Override
-    public List<String> announce(String owner, String instance, @Nullable String revision) {
+    public List<String> announce(String user, String owner, String instance, @Nullable String revision) {
         checkName("owner", owner);
         checkName("instance", instance);
         if (revision != null) {
             checkName("revision", revision);
         }
-        return ownerStorage.announce(owner, instance, revision);
+        return ownerStorage.announce(user, owner, instance, revision);
     }
 
     @Override

@@ -101,14 +101,12 @@ public final class TimeArgument {
                 : Optional.empty();
     }
 
-    /** Parses a duration. Requires a unit, since a bare number would be ambiguous. */
     private static Optional<Long> distance(String text) {
-        boolean hasUnit = text.chars().anyMatch(Character::isLetter);
         String cause = DurationText.cause(text, Duration.ofMillis(TEN_YEARS_MS));
         if (!cause.isEmpty()) {
             throw new IllegalArgumentException(cause.substring("; ".length()));
         }
-        return hasUnit ? DISTANCE.parse(text.strip()) : Optional.empty();
+        return DISTANCE.parse(text.strip());
     }
 
     /** Parses a time that consists only of digits. The number of digits determines the format. */

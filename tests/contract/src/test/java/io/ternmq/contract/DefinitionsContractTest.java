@@ -1,5 +1,8 @@
 package io.ternmq.contract;
 
+import io.ternmq.TernMQException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -240,6 +243,21 @@ class DefinitionsContractTest {
 
         assertThat(admin.apply(none.pruning(), 2).changes())
                 .containsExactly("delete topic bounded (deletes 2 messages)");
+    }
+
+    @OnEachEngine
+    void aRunThatCannotFitIsRejectedBeforeItsFirstChange(Setup setup) throws Exception {
+        open(setup);
+        Definitions wanted = file(IntStream.range(0, 10_000)
+                .mapToObj(number -> "  - {name: huge" + number + ", totalPartitions: 1024}\n")
+                .collect(Collectors.joining("", "owner: huge\ngroups: [{name: huge}]\ntopics:\n", "")));
+        Map<String, String> before = entries();
+
+        assertThatThrownBy(() -> admin.apply(wanted))
+                .isInstanceOf(TernMQException.class)
+                .hasMessageFindingMatch("partitions|memory");
+
+        assertThat(entries()).isEqualTo(before);
     }
 
     @OnEachEngine

@@ -297,6 +297,8 @@ class TeamOperationsTest {
                         .doesNotContain(OTHER);
             }
         }
+        assertThat(team.definitions().announce("ada", "platform", "one", "forged")).containsExactly("forged");
+        assertThat(operator.definitions().announce("", "platform", "two", "real")).containsExactly("real");
         seesItsOwn(team, shop);
         resendsOnlyWhatItsGrantsCover(team);
         List<String> denied = new ArrayList<>();

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** The owners of definitions, and the instances that declare them, in the metadata shard. Admin threads only. */
 public final class DefinitionOwners implements DefinitionRules.OwnerStorage {
 
-    /** By user, so that no team can delay another's deployment, and by {@link RunningInstance.Update#key}. */
+    /** By user, and by {@link RunningInstance.Update#key}. */
     static final StateType<RunningInstance> INSTANCES =
             StateType.of(StateKind.DECLARING_INSTANCE, RunningInstance.class);
 
@@ -97,9 +97,8 @@ public final class DefinitionOwners implements DefinitionRules.OwnerStorage {
     }
 
     @Override
-    public List<String> announce(String owner, String instance, @Nullable String revision) {
+    public List<String> announce(String user, String owner, String instance, @Nullable String revision) {
         requireLevel();
-        String user = Principal.nameOf(shard.payer());
         StateTable table = shard.catalog().table();
         Map<String, RunningInstance> rows = new HashMap<>();
         table.keys(INSTANCES, user).forEach(key -> rows.compute(key.name(1), (_, _) -> table.get(key)));

@@ -1,5 +1,6 @@
 package io.ternmq.node.admin;
 
+import java.util.ArrayList;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
@@ -42,13 +43,14 @@ public final class AdminGuard {
      */
     public static @Nullable Object invoke(
             AdminCaller caller,
-            AdminCall call,
+            AdminCall requested,
             AdminAreas target,
             AdminAreas owner,
             @Nullable String broker,
             Limits limits,
             Supplier<@Nullable UserQuota> quota,
             Consumer<AuditRequest> audit) {
+        AdminCall call = inOwnName(requested, caller);
         String outcome = "failed";
         Object result = null;
         try {
@@ -75,6 +77,15 @@ public final class AdminGuard {
                         AuditRequest.of(call, audited, caller, broker, outcome).withResult(audited, result));
             }
         }
+    }
+
+    private static AdminCall inOwnName(AdminCall call, AdminCaller caller) {
+        if (!call.operation().name().equals("definitions.announce")) {
+            return call;
+        }
+        List<@Nullable Object> arguments = new ArrayList<>(call.arguments());
+        arguments.set(0, Principal.nameOf(caller.payer()));
+        return new AdminCall(call.operation(), arguments);
     }
 
     private static CallerView view(Principal caller) {

@@ -1,5 +1,8 @@
 package io.ternmq.jdbc.admin;
 
+import io.ternmq.admin.problem.LimitKind;
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
 import io.ternmq.admin.DefinitionAdmin.Claim;
 import io.ternmq.admin.DefinitionAdmin.Kind;
 import io.ternmq.admin.DefinitionAdmin.Owned;
@@ -62,11 +65,14 @@ record DatabaseOwners(AdminContext context, ServerAdmin admin) implements Defini
     }
 
     @Override
-    public List<String> announce(String owner, String instance, @Nullable String revision) {
+    public List<String> announce(String user, String owner, String instance, @Nullable String revision) {
         EntryRows rows = rows();
+        String prefix = UUID.nameUUIDFromBytes(user.getBytes(StandardCharsets.UTF_8)) + "/"; // of a fixed length
+        int countMax = 2 * LimitKind.DECLARING_INSTANCES.max(); // concurrent announcements can exceed the limit
         Map<String, RunningInstance> known =
-                context.sql().call(connection -> rows.list(connection, INSTANCES, "", Integer.MAX_VALUE)).stream()
-                        .collect(Collectors.toMap(Entry::name, entry -> parse(entry.value())));
+                context.sql().call(connection -> rows.list(connection, INSTANCES, prefix, countMax)).stream()
+                        .filter(entry -> entry.name().startsWith(prefix))
+                        .collect(Collectors.toMap(entry -> entry.name().substring(prefix.length()), entry -> parse(entry.value())));
         RunningInstance.Update update = RunningInstance.announce(
                 known,
                 owner,
@@ -77,9 +83,9 @@ record DatabaseOwners(AdminContext context, ServerAdmin admin) implements Defini
         Optional<String> stored = Optional.ofNullable(update.stored()).map(DatabaseOwners::format);
         return context.sql().call(connection -> {
             for (String key : update.removed()) {
-                var _ = rows.update(connection, INSTANCES, key, _ -> Optional.empty());
+                var _ = rows.update(connection, INSTANCES, prefix + key, _ -> Optional.empty());
             }
-            var _ = rows.update(connection, INSTANCES, update.key(), _ -> stored);
+            var _ = rows.update(connection, INSTANCES, prefix + update.key(), _ -> stored);
             return update.revisions();
         });
     }

@@ -101,7 +101,7 @@ public final class EngineDeclaration implements Declaration {
         boolean knowsOthers = !wasCutOff;
         wasCutOff = true;
         List<String> running =
-                definitions.calls().read(admin -> admin.definitions().announce(owner, instance, revision));
+                definitions.calls().read(admin -> admin.definitions().announce("", owner, instance, revision));
         wasCutOff = false;
         isAnnounced = true;
         ApplyOptions options =
@@ -123,7 +123,7 @@ public final class EngineDeclaration implements Declaration {
                 if (isAnnounced && !wasCutOff) {
                     var _ = definitions
                             .calls()
-                            .read(admin -> admin.definitions().announce(owner, instance, null));
+                            .read(admin -> admin.definitions().announce("", owner, instance, null));
                 }
             } catch (TernMQException unavailable) {
                 LOG.debug("The announcement of {} stays until it expires: {}", owner, unavailable.getMessage());

@@ -56,8 +56,8 @@ public record DefinitionsWithAlerts(DefinitionAdmin queue, ShardAlerts alerts) i
     }
 
     @Override
-    public List<String> announce(String owner, String instance, @Nullable String revision) {
-        return queue.announce(owner, instance, revision);
+    public List<String> announce(String user, String owner, String instance, @Nullable String revision) {
+        return queue.announce(user, owner, instance, revision);
     }
 
     @Override
