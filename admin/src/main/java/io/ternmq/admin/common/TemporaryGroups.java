@@ -59,7 +59,8 @@ public final class TemporaryGroups {
         String text = settings.getOrDefault(TIMEOUT, TIMEOUT_DEFAULT);
         Duration timeout = DurationText.parse(text, TIMEOUT_MAX)
                 .filter(time -> time.compareTo(TIMEOUT_MIN) >= 0 && time.compareTo(TIMEOUT_MAX) <= 0)
-                .orElseThrow(() -> new IllegalArgumentException(TIMEOUT + ": '" + text + "' (expected: 1s to 365d" + DurationText.cause(text, TIMEOUT_MAX) + ")"));
+                .orElseThrow(() -> new IllegalArgumentException(TIMEOUT + ": '" + text + "' (expected: 1s to 365d"
+                        + DurationText.cause(text, TIMEOUT_MAX) + ")"));
         return new TemporaryGroups(settings.getOrDefault(NAMES, NAMES_DEFAULT), timeout.toMillis());
     }
 

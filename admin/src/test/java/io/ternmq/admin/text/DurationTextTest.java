@@ -36,7 +36,8 @@ class DurationTextTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "300", "h", "-1s", "1.5h", "1,000s", "1h30", "30m1h", "1h1h", "P", "P-1D", "999999999999y"})
+    @ValueSource(
+            strings = {"", "300", "h", "-1s", "1.5h", "1,000s", "1h30", "30m1h", "1h1h", "P", "P-1D", "999999999999y"})
     void rejectsInvalidDurations(String text) {
         assertThat(DurationText.parse(text, TEN_YEARS)).isEmpty();
     }

@@ -1,6 +1,5 @@
 package io.ternmq.cli.argument;
 
-import io.ternmq.admin.text.DurationText;
 import io.ternmq.cli.terminal.UsageException;
 import io.ternmq.cli.text.Quantity;
 import java.time.Duration;

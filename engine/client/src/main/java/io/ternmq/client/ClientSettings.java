@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
-import org.slf4j.LoggerFactory;
 
 /**
  * The options of {@code TernMQ.at(…).set(name, value)}. See {@code docs/clients/client.md}.

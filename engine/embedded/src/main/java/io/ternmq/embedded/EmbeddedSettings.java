@@ -12,7 +12,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.slf4j.LoggerFactory;
 
 /**
  * The settings of an embedded queue, as given to {@link io.ternmq.TernMQBuilder#set}.

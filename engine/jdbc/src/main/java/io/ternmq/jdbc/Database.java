@@ -22,6 +22,7 @@ import java.util.concurrent.FutureTask;
  *
  * @param source opens connections that are configured for the engine
  * @param isPooled whether the connections come from a pool, in which case idle connections are returned to it
+ * @param canListen whether a connection can be spared to wait for PostgreSQL's notifications, and would get them
  * @param dialect the SQL dialect for the database product
  * @param schema where the tables are
  * @param url the URL that the driver reports
@@ -31,6 +32,7 @@ import java.util.concurrent.FutureTask;
 record Database(
         BorrowedConnection.Source source,
         boolean isPooled,
+        boolean canListen,
         Dialect dialect,
         QueueSchema schema,
         String url,
@@ -65,6 +67,7 @@ record Database(
         Dialect dialect;
         boolean isPooled;
         boolean isUnnamed;
+        boolean canListen;
 
         QueueSchema home;
         ReadRouting routing = new ReadRouting();
@@ -81,6 +84,7 @@ record Database(
                 requireReadCommitted(connection, dialect);
             }
             isUnnamed = isBehindPooler && !connection.getMetaData().getURL().contains("prepareThreshold=");
+            canListen = PostgresDriver.drives(connection) && !isBehindPooler && (!isPooled || address.isLargePool());
             borrowed.with(dialect);
             prepareSchema(new Schema(dialect, settings.prefix()), connection, settings, setup);
             home = QueueSchema.of(connection, dialect);
@@ -94,7 +98,14 @@ record Database(
             setup.inspectSettings(borrowed.connection(), dialect);
             long timeMs = dialect.number(borrowed.connection(), "SELECT $now").orElseThrow();
             return new Database(
-                    source, isPooled, dialect, home, DatabaseIdentity.url(borrowed.connection()), timeMs, setup);
+                    source,
+                    isPooled,
+                    canListen,
+                    dialect,
+                    home,
+                    DatabaseIdentity.url(borrowed.connection()),
+                    timeMs,
+                    setup);
         }
     }
 

@@ -42,6 +42,11 @@ interface DatabaseAddress {
      */
     boolean checkPool(Connection held);
 
+    /** Returns whether it is a pool that is known to be large enough to do without one more connection. */
+    default boolean isLargePool() {
+        return false;
+    }
+
     /** @throws IllegalArgumentException when the address and the options do not name exactly one database */
     static DatabaseAddress of(Address address, OpenOptions options) {
         Optional<Object> resource = options.resource();
@@ -159,6 +164,13 @@ interface DatabaseAddress {
         private static final List<String> DRIVER_CLASSES = List.of(
                 "org.postgresql.jdbc.PgConnection", "com.mysql.cj.jdbc.ConnectionImpl", "org.mariadb.jdbc.Connection");
 
+        /** JDBC has no such method. These are HikariCP's, Druid's and Tomcat's, and DBCP's. */
+        private static final List<String> POOL_SIZE_GETTERS =
+                List.of("getMaximumPoolSize", "getMaxActive", "getMaxTotal");
+
+        /** No more than the default of any of those pools. */
+        private static final int LARGE_POOL_SIZE = 8;
+
         private final DataSource source;
 
         OfDataSource(DataSource source) {
@@ -184,6 +196,19 @@ interface DatabaseAddress {
         public boolean checkPool(Connection held) {
             requireSecondConnection(held);
             return isPool(held);
+        }
+
+        @Override
+        public boolean isLargePool() {
+            for (String getter : POOL_SIZE_GETTERS) {
+                try {
+                    return source.getClass().getMethod(getter).invoke(source) instanceof Integer size
+                            && size >= LARGE_POOL_SIZE;
+                } catch (ReflectiveOperationException e) {
+                    // another kind of pool
+                }
+            }
+            return false;
         }
 
         boolean isPool(Connection held) {

@@ -33,6 +33,9 @@ import io.ternmq.jdbc.message.RowOrigin;
 import io.ternmq.jdbc.outbox.OutboxParts;
 import io.ternmq.jdbc.read.LogPoller;
 import io.ternmq.jdbc.read.LogTableReader;
+import io.ternmq.jdbc.read.NotifyChannel;
+import io.ternmq.jdbc.read.NotifyListener;
+import io.ternmq.jdbc.read.NotifySender;
 import io.ternmq.jdbc.retention.RetentionLease;
 import io.ternmq.jdbc.retention.RetentionRows;
 import io.ternmq.jdbc.retention.RetentionStatus;
@@ -78,6 +81,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,6 +89,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -120,6 +125,7 @@ public final class JdbcEngine implements Engine {
     private final JdbcTopics topics;
     private final LogTableReader log;
     private final LogPoller tail;
+    private final NotifyListener listener;
     private final Appender appender;
     private final PreparedMessages prepared;
     private final JdbcSends sends;
@@ -176,7 +182,13 @@ public final class JdbcEngine implements Engine {
         checkTables();
         this.log = new LogTableReader(dialect);
         this.tail = new LogPoller(reading, log, topics, this::schedule, nanoTime, settings.poll());
-        this.appender = new Appender(appending, dialect, topics, log, wakeups, tail::wake, databaseClock, nanoTime);
+        var channel = NotifyChannel.of(database.schema().name() + "." + settings.prefix(), process);
+        Consumer<Collection<Integer>> onStored = tail::onStored;
+        if (!dialect.isMySql()) {
+            onStored = onStored.andThen(new NotifySender(checkpointing, dialect, channel, nanoTime)::onStored);
+        }
+        this.listener = new NotifyListener(database.source(), database.isPooled(), channel, tail, nanoTime);
+        this.appender = new Appender(appending, dialect, topics, log, wakeups, onStored, databaseClock, nanoTime);
         // for everything that also runs on the application's connections, which may be set to a tenant's schema
         Dialect qualified = dialect.qualifiedBy(database.schema().name());
         this.transactions = new TransactionBinding(new DatabaseIdentity(reading, dialect, database.url()));
@@ -185,12 +197,12 @@ public final class JdbcEngine implements Engine {
                 appending,
                 dialect,
                 databaseClock,
-                tail::wake,
+                onStored,
                 settings.moves() ? this::schedule : (delay, poll) -> () -> {},
                 nanoTime,
                 settings.poll());
         DeduplicatedSends deduplicated =
-                new DeduplicatedSends(appending, recalling, qualified, topics, waiting, tail::wake);
+                new DeduplicatedSends(appending, recalling, qualified, topics, waiting, onStored);
         this.prepared = new PreparedMessages(waiting, mover, databaseClock, dialect, topics, deduplicated);
         var jobs = new JobSends(recalling, new JobRows(qualified, waiting), mover, databaseClock, this::schedule);
         var retention = new RetentionRows(dialect, settings.retention());
@@ -287,6 +299,9 @@ public final class JdbcEngine implements Engine {
                         "storing the settings of groups", abandoned::storeSettings); // each run repeats it
             }
             checkGroupsLater(abandoned);
+        }
+        if (database.canListen()) {
+            listener.start();
         }
         if (options.transactions().isPresent()) {
             String group = options.transactions().get().producerGroup();
@@ -669,7 +684,8 @@ public final class JdbcEngine implements Engine {
         try (callbacks;
                 timer;
                 pool) {
-            try (requests;
+            try (listener;
+                    requests;
                     offsetReads) {
                 checkTables();
                 schedules.close();

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.slf4j.LoggerFactory;
 
 /**
  * The settings of a database queue, from {@link io.ternmq.TernMQBuilder#set}.

@@ -18,8 +18,7 @@ class QuantitiesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0,0", "500ms,500", "3s,3000", "3 s,3000", "5 minutes,300000", "72h,259200000", "3 days,259200000"
-    })
+    @CsvSource({"0,0", "500ms,500", "3s,3000", "3 s,3000", "5 minutes,300000", "72h,259200000", "3 days,259200000"})
     void durationsHaveAUnit(String text, long milliseconds) {
         assertThat(Quantities.time(text)).hasValue(Duration.ofMillis(milliseconds));
     }

@@ -2,10 +2,7 @@ package io.ternmq.server.settings;
 
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.SettingAdmin;
-import io.ternmq.admin.text.DurationText;
-import io.ternmq.cli.text.Quantity;
 import io.ternmq.protocol.access.SettingStore;
-import java.time.Duration;
 import java.util.List;
 
 /** Validates setting changes and stores them in the metadata shard's log. Call only on admin threads. */

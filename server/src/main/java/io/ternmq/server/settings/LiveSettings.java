@@ -1,9 +1,7 @@
 package io.ternmq.server.settings;
 
-import io.ternmq.admin.HealthProblem;
 import io.ternmq.admin.SettingAdmin;
 import io.ternmq.admin.SettingAdmin.SettingView;
-import io.ternmq.admin.problem.ProblemKind;
 import io.ternmq.admin.text.DurationText;
 import io.ternmq.node.Node;
 import io.ternmq.node.ShardHandle;
@@ -146,9 +144,7 @@ public final class LiveSettings {
     /** Returns the configured retention time; empty if none is set. */
     public synchronized OptionalLong retentionToStore() {
         Setting<Long> time = ServerSetting.RETENTION_TIME;
-        return configured.isSet(time)
-                ? OptionalLong.of(configured.get(time))
-                : OptionalLong.empty();
+        return configured.isSet(time) ? OptionalLong.of(configured.get(time)) : OptionalLong.empty();
     }
 
     private ServerConfig withStoredRetention(ServerConfig config) {
@@ -181,11 +177,7 @@ public final class LiveSettings {
         for (Setting<?> setting : ServerSetting.live()) {
             ServerConfig.RawValue value = after.rawValue(setting);
             if (!value.text().equals(before.rawValue(setting).text())) {
-                LOG.info(
-                        "Setting {} is now {} (source: {})",
-                        setting.key(),
-                        value.text(),
-                        value.source());
+                LOG.info("Setting {} is now {} (source: {})", setting.key(), value.text(), value.source());
             }
         }
         if (!after.rawValue(ServerSetting.LOGGING_LEVEL).equals(before.rawValue(ServerSetting.LOGGING_LEVEL))) {

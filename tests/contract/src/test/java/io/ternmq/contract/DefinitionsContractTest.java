@@ -1,8 +1,5 @@
 package io.ternmq.contract;
 
-import io.ternmq.TernMQException;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -13,6 +10,7 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.Schedule;
 import io.ternmq.TernMQ;
+import io.ternmq.TernMQException;
 import io.ternmq.admin.Capability;
 import io.ternmq.admin.DefinitionAdmin.Kind;
 import io.ternmq.admin.EscapingAdmin;
@@ -41,6 +39,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -297,8 +297,10 @@ class TeamOperationsTest {
                         .doesNotContain(OTHER);
             }
         }
-        assertThat(team.definitions().announce("ada", "platform", "one", "forged")).containsExactly("forged");
-        assertThat(operator.definitions().announce("", "platform", "two", "real")).containsExactly("real");
+        assertThat(team.definitions().announce("ada", "platform", "one", "forged"))
+                .containsExactly("forged");
+        assertThat(operator.definitions().announce("", "platform", "two", "real"))
+                .containsExactly("real");
         seesItsOwn(team, shop);
         resendsOnlyWhatItsGrantsCover(team);
         List<String> denied = new ArrayList<>();

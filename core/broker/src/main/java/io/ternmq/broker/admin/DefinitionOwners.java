@@ -6,7 +6,6 @@ import io.ternmq.admin.DefinitionAdmin.Kind;
 import io.ternmq.admin.DefinitionAdmin.Owned;
 import io.ternmq.admin.common.DefinitionRules;
 import io.ternmq.admin.definition.RunningInstance;
-import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.limit.MemoryUse;
 import io.ternmq.protocol.state.StateKey;
 import io.ternmq.protocol.state.StateKind;

@@ -1,6 +1,5 @@
 package io.ternmq.node.admin;
 
-import java.util.ArrayList;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
@@ -14,6 +13,7 @@ import io.ternmq.node.admin.grant.GrantedCall;
 import io.ternmq.node.admin.grant.ProblemAccess;
 import io.ternmq.protocol.access.Principal;
 import io.ternmq.protocol.access.UserQuota;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -1,8 +1,5 @@
 package io.ternmq.jdbc.admin;
 
-import io.ternmq.admin.problem.LimitKind;
-import java.nio.charset.StandardCharsets;
-import java.util.UUID;
 import io.ternmq.admin.DefinitionAdmin.Claim;
 import io.ternmq.admin.DefinitionAdmin.Kind;
 import io.ternmq.admin.DefinitionAdmin.Owned;
@@ -11,14 +8,16 @@ import io.ternmq.admin.ServerAdmin;
 import io.ternmq.admin.TopicAdmin;
 import io.ternmq.admin.common.DefinitionRules;
 import io.ternmq.admin.definition.RunningInstance;
-import io.ternmq.jdbc.state.Entry;
+import io.ternmq.admin.problem.LimitKind;
 import io.ternmq.jdbc.state.EntryRows;
 import io.ternmq.jdbc.state.OwnerEntries;
+import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +71,8 @@ record DatabaseOwners(AdminContext context, ServerAdmin admin) implements Defini
         Map<String, RunningInstance> known =
                 context.sql().call(connection -> rows.list(connection, INSTANCES, prefix, countMax)).stream()
                         .filter(entry -> entry.name().startsWith(prefix))
-                        .collect(Collectors.toMap(entry -> entry.name().substring(prefix.length()), entry -> parse(entry.value())));
+                        .collect(Collectors.toMap(
+                                entry -> entry.name().substring(prefix.length()), entry -> parse(entry.value())));
         RunningInstance.Update update = RunningInstance.announce(
                 known,
                 owner,

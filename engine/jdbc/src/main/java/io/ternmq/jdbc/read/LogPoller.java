@@ -9,8 +9,10 @@ import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +41,8 @@ public final class LogPoller {
     /** If an offset stays missing for this long, its row is taken to be deleted rather than not yet committed. */
     private static final long MISSING_NANOS = Duration.ofSeconds(2).toNanos();
 
+    private static final long IDLE_NANOS = Duration.ofSeconds(1).toNanos();
+
     private final Session session;
     private final LogTableReader log;
     private final JdbcTopics topics;
@@ -52,6 +57,11 @@ public final class LogPoller {
     private Duration pause = FIRST_PAUSE;
     private @Nullable Scheduled next;
     private boolean isSubmitted;
+
+    /** The database ids of the partitions that {@link #pollStored} will read. */
+    private final Set<Integer> stored = new HashSet<>();
+
+    private volatile long idleUntilNanos;
 
     /** A reader of one partition. Called on the session thread; must not block. */
     public interface Subscriber {
@@ -108,6 +118,7 @@ public final class LogPoller {
         this.scheduler = scheduler;
         this.nanoTime = nanoTime;
         this.pauseMax = pauseMax;
+        this.idleUntilNanos = nanoTime.getAsLong();
     }
 
     /** Returns the maximum interval between empty polls. */
@@ -133,9 +144,14 @@ public final class LogPoller {
         subscribers.remove(subscriber);
     }
 
-    /** Polls as soon as possible, because a subscriber's range has changed or a message was stored. */
+    /** Polls as soon as possible, because a subscriber's range has changed. */
     public synchronized void wake() {
         pause = FIRST_PAUSE;
+        pollNow();
+    }
+
+    /** Like {@link #wake}, but leaves the pauses as long as they are. */
+    synchronized void pollNow() {
         if (isSubmitted || subscribers.isEmpty()) {
             return;
         }
@@ -144,6 +160,63 @@ public final class LogPoller {
             next = null;
         }
         submitPoll();
+    }
+
+    /** Reads only these partitions, by their database ids, which is quicker than a poll of all. */
+    public synchronized void onStored(Collection<Integer> parts) {
+        boolean isPending = !stored.isEmpty();
+        if (subscribers.isEmpty() || !stored.addAll(parts) || isPending) {
+            return;
+        }
+        try {
+            session.execute(this::pollStored);
+        } catch (TernMQException closedOrBusy) {
+            stored.clear(); // the next poll finds the messages
+        }
+    }
+
+    private synchronized Set<Integer> takeStored() {
+        Set<Integer> parts = Set.copyOf(stored);
+        stored.clear();
+        return parts;
+    }
+
+    private void pollStored() {
+        Set<Integer> parts = takeStored();
+        List<Subscriber> active = new ArrayList<>();
+        List<FetchRange> ranges = new ArrayList<>();
+        collectRanges(range -> parts.contains(range.part().id()), active, ranges);
+        if (ranges.isEmpty()) {
+            return;
+        }
+        if (limit.isSet() || ranges.size() > RANGES_MAX) {
+            wake();
+            return;
+        }
+        try {
+            if (poll(active, ranges) == Found.ALL) {
+                resume();
+            } else {
+                wake();
+            }
+        } catch (TernMQException e) {
+            wake(); // which reports a lasting failure
+        }
+    }
+
+    private void collectRanges(Predicate<FetchRange> isWanted, List<Subscriber> active, List<FetchRange> ranges) {
+        for (Subscriber each : subscribers) {
+            FetchRange range = each.nextRange();
+            if (range != null && isWanted.test(range)) {
+                active.add(each);
+                ranges.add(range);
+            }
+        }
+    }
+
+    /** Returns whether a subscriber has recently had to wait for messages. */
+    boolean isIdle() {
+        return !subscribers.isEmpty() && idleUntilNanos - nanoTime.getAsLong() > 0;
     }
 
     /** Polls again if polling has stopped because no subscriber wanted anything. */
@@ -185,13 +258,7 @@ public final class LogPoller {
     private void pollAll() {
         List<Subscriber> active = new ArrayList<>();
         List<FetchRange> ranges = new ArrayList<>();
-        for (Subscriber each : subscribers) {
-            FetchRange range = each.nextRange();
-            if (range != null) {
-                active.add(each);
-                ranges.add(range);
-            }
-        }
+        collectRanges(_ -> true, active, ranges);
         if (ranges.isEmpty()) {
             return;
         }
@@ -199,7 +266,7 @@ public final class LogPoller {
             boolean found = false;
             for (int from = 0; from < ranges.size(); from += RANGES_MAX) {
                 int to = Math.min(ranges.size(), from + RANGES_MAX);
-                found |= poll(active.subList(from, to), ranges.subList(from, to));
+                found |= poll(active.subList(from, to), ranges.subList(from, to)) != Found.NONE;
             }
             scheduleNext(found);
         } catch (TernMQException e) {
@@ -235,7 +302,7 @@ public final class LogPoller {
             ranges.replaceAll(range ->
                     new FetchRange(range.part(), range.from(), Math.min(range.count(), rowsEach), range.history()));
             try {
-                hasChanged = !ranges.isEmpty() && poll(active, ranges);
+                hasChanged = !ranges.isEmpty() && poll(active, ranges) != Found.NONE;
                 found |= hasChanged;
             } catch (TernMQException e) {
                 active.forEach(each -> each.onFailure(e));
@@ -248,11 +315,19 @@ public final class LogPoller {
         }
     }
 
-    private boolean poll(List<Subscriber> active, List<FetchRange> ranges) {
+    private enum Found {
+        NONE,
+        /** The log may have more. */
+        SOME,
+        ALL
+    }
+
+    private Found poll(List<Subscriber> active, List<FetchRange> ranges) {
         long bytesMax = limit.isSet() ? ReadAheadLimit.STATEMENT_BYTES_MAX : Long.MAX_VALUE;
         LogTableReader.FetchResult result =
                 session.call("reading", connection -> log.fetch(connection, ranges, bytesMax));
         boolean found = false;
+        boolean isComplete = result.isComplete();
         List<Runnable> completions = new ArrayList<>();
         try {
             for (int i = 0; i < result.rows().size(); i++) {
@@ -262,18 +337,23 @@ public final class LogPoller {
                         : OptionalLong.empty();
                 if (diverged.isPresent()) {
                     active.get(i).onDiverged(diverged.getAsLong());
+                    isComplete = false;
                     continue;
                 }
                 found |= deliver(active.get(i), range, result.rows().get(i));
                 Subscriber subscriber = active.get(i);
                 boolean hasMore = result.rows().get(i).size() == range.count();
+                isComplete &= !hasMore;
                 completions.add(() -> subscriber.onFetched(hasMore));
             }
         } finally {
             completions.forEach(Runnable::run);
         }
         followLog(ranges, result.log());
-        return found;
+        if (!found) {
+            return Found.NONE;
+        }
+        return isComplete ? Found.ALL : Found.SOME;
     }
 
     private boolean deliver(Subscriber subscriber, FetchRange range, List<MessageRow> rows) {
@@ -328,6 +408,7 @@ public final class LogPoller {
             pause = FIRST_PAUSE;
             submitPoll();
         } else {
+            idleUntilNanos = nanoTime.getAsLong() + pause.toNanos() + IDLE_NANOS;
             later(pause);
             pause = pause.multipliedBy(2).compareTo(pauseMax) < 0 ? pause.multipliedBy(2) : pauseMax;
         }

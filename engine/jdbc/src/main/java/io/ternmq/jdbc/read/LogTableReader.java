@@ -59,8 +59,9 @@ public final class LogTableReader {
      * @param log the number of the current log
      * @param rows the rows of each range, in order and contiguous; the first may be beyond the requested offset
      * @param unconfirmed the ranges whose history ends with a message that was not found; see {@link LogValidator}
+     * @param isComplete whether no row was left out, for its size or after a gap
      */
-    record FetchResult(long log, List<List<MessageRow>> rows, BitSet unconfirmed) {}
+    record FetchResult(long log, List<List<MessageRow>> rows, BitSet unconfirmed, boolean isComplete) {}
 
     /**
      * Fetches several ranges with one statement. Each range is read from a single log table.
@@ -118,7 +119,9 @@ public final class LogTableReader {
             rows.add(contiguous(connection, ranges.get(i), found.get(i), bytesLeft));
             bytesLeft -= rows.get(i).stream().mapToLong(MessageRow::heapBytes).sum();
         }
-        return new FetchResult(log, rows, unconfirmed);
+        boolean isComplete = rows.stream().mapToInt(List::size).sum()
+                == found.stream().mapToInt(List::size).sum();
+        return new FetchResult(log, rows, unconfirmed, isComplete);
     }
 
     /** A row whose properties and body may not be loaded yet. */

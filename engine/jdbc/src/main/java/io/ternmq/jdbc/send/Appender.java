@@ -23,6 +23,7 @@ import io.ternmq.jdbc.topic.JdbcTopics;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +71,7 @@ public final class Appender {
     private final JdbcTopics topics;
     private final LogTableReader log;
     private final Wakeups wakeups;
-    private final Runnable onStored;
+    private final Consumer<Collection<Integer>> onStored;
     private final DatabaseClock clock;
     private final LongSupplier nanoTime;
     private final SendQueue<List<PendingSend>> queue;
@@ -87,6 +89,7 @@ public final class Appender {
      * @param session has a dedicated connection
      * @param log finds batches whose response was lost
      * @param wakeups batches the wake-ups of callers
+     * @param onStored gets the database ids of the partitions that have new messages
      */
     public Appender(
             Session session,
@@ -94,7 +97,7 @@ public final class Appender {
             JdbcTopics topics,
             LogTableReader log,
             Wakeups wakeups,
-            Runnable onStored,
+            Consumer<Collection<Integer>> onStored,
             DatabaseClock clock,
             LongSupplier nanoTime) {
         this.session = session;
@@ -243,6 +246,7 @@ public final class Appender {
     private List<PendingSend> placed(List<PendingSend> batch, Map<Integer, AppendPosition> firsts) {
         List<PendingSend> moved = new ArrayList<>();
         Map<Integer, Long> next = new HashMap<>();
+        onStored.accept(firsts.keySet());
         wakeups.batch(() -> {
             for (PendingSend each : batch) {
                 int part = topics.part(each.partition()).id();
@@ -256,7 +260,6 @@ public final class Appender {
                 }
             }
         });
-        onStored.run();
         return moved;
     }
 

@@ -21,6 +21,7 @@ import io.ternmq.jdbc.topic.JdbcTopic;
 import io.ternmq.jdbc.topic.JdbcTopics;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,7 +49,7 @@ public final class DeduplicatedSends {
     private final Dialect dialect;
     private final JdbcTopics topics;
     private final WaitingMessages waiting;
-    private final Runnable onStored;
+    private final Consumer<Collection<Integer>> onStored;
     private final SentRows rows;
     private final SendQueue<Append> appends;
     private final SendQueue<Runnable> transactions;
@@ -72,7 +73,7 @@ public final class DeduplicatedSends {
             Dialect dialect,
             JdbcTopics topics,
             WaitingMessages waiting,
-            Runnable onStored) {
+            Consumer<Collection<Integer>> onStored) {
         this.appending = appending;
         this.transacting = transacting;
         this.dialect = dialect;
@@ -209,7 +210,7 @@ public final class DeduplicatedSends {
                                 message.message()));
             }
         });
-        onStored.run();
+        onStored.accept(firsts.keySet());
         for (Append each : batch) {
             if (known.keySet().containsAll(each.ids())) {
                 each.result().complete(each.ids().stream().map(known::get).toList());

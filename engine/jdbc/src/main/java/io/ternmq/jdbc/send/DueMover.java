@@ -14,6 +14,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +72,7 @@ public final class DueMover {
     private final Session session;
     private final Dialect dialect;
     private final DatabaseClock clock;
-    private final Runnable onStored;
+    private final Consumer<Collection<Integer>> onStored;
     private final Scheduler scheduler;
     private final LongSupplier nanoTime;
     private final Duration pauseMax;
@@ -91,14 +93,14 @@ public final class DueMover {
     private volatile boolean isExpected;
 
     /**
-     * @param onStored called when messages have been moved to the log
+     * @param onStored gets the database ids of the partitions that messages have been moved to
      * @param pauseMax the maximum poll interval
      */
     public DueMover(
             Session session,
             Dialect dialect,
             DatabaseClock clock,
-            Runnable onStored,
+            Consumer<Collection<Integer>> onStored,
             Scheduler scheduler,
             LongSupplier nanoTime,
             Duration pauseMax) {
@@ -349,7 +351,7 @@ public final class DueMover {
         }
         if (moved >= 0) {
             movedDueMs = Math.max(movedDueMs, due.get(due.size() - 1).dueMs());
-            onStored.run();
+            onStored.accept(messages.stream().map(DueMessage::part).toList());
         }
         return moved;
     }

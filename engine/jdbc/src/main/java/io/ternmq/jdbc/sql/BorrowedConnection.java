@@ -2,8 +2,10 @@ package io.ternmq.jdbc.sql;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,6 +99,24 @@ public final class BorrowedConnection implements AutoCloseable {
                 restoring.push(() -> schema.setSearchPath(connection, searchPath));
             }
         });
+    }
+
+    /** Listens on a channel of PostgreSQL, and holds a shared advisory lock, until this connection is closed. */
+    public PostgresDriver listen(String channel, int firstKey, int secondKey) throws SQLException {
+        PostgresDriver driver = Objects.requireNonNull(PostgresDriver.of(connection));
+        String keys = "(" + firstKey + ", " + secondKey + ")";
+        execute("LISTEN " + channel + "; SELECT pg_try_advisory_lock_shared" + keys);
+        restoring.push(() -> {
+            execute("UNLISTEN " + channel + "; SELECT pg_advisory_unlock_shared" + keys);
+            var _ = driver.notifications(-1); // the driver would keep them for the pool's next user
+        });
+        return driver;
+    }
+
+    private void execute(String text) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(text);
+        }
     }
 
     private BorrowedConnection change(Step step) throws SQLException {

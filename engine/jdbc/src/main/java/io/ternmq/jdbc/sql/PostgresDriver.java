@@ -6,6 +6,8 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,10 @@ public final class PostgresDriver {
     static @Nullable PostgresDriver of(Connection connection) throws SQLException {
         Class<?> type = DriverExtensions.find(connection, EXTENSIONS);
         return type == null ? null : new PostgresDriver(type, connection.unwrap(type));
+    }
+
+    public static boolean drives(Connection connection) throws SQLException {
+        return of(connection) != null;
     }
 
     /**
@@ -74,6 +80,25 @@ public final class PostgresDriver {
             }
         } catch (ReflectiveOperationException e) {
             throw new SQLException("cannot call " + STATEMENT_EXTENSIONS + ".setPrepareThreshold", e);
+        }
+    }
+
+    /** @param waitMs how long to wait for the first one; negative for not at all */
+    public List<String> notifications(int waitMs) throws SQLException {
+        try {
+            Method get = type.getMethod("getNotifications", int.class);
+            List<String> payloads = new ArrayList<>();
+            if (get.invoke(connection, waitMs) instanceof Object[] notifications) {
+                Method payload = get.getReturnType().getComponentType().getMethod("getParameter");
+                for (Object each : notifications) {
+                    payloads.add((String) payload.invoke(each));
+                }
+            }
+            return payloads;
+        } catch (ReflectiveOperationException e) {
+            throw e.getCause() instanceof SQLException cause
+                    ? cause
+                    : new SQLException("cannot call " + EXTENSIONS + ".getNotifications", e);
         }
     }
 

@@ -40,7 +40,7 @@ class DueMoverTest {
             session,
             dialect,
             new DatabaseClock(() -> 0, 0),
-            () -> {},
+            _ -> {},
             (delay, task) -> {
                 scheduled.add(delay);
                 return () -> {};

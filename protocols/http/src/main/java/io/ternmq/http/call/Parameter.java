@@ -111,8 +111,8 @@ public record Parameter<T>(
                 doc,
                 text -> DurationText.parse(text, max)
                         .filter(duration -> duration.compareTo(max) <= 0)
-                        .orElseThrow(() -> ProblemException.invalid(
-                                name, text, expected + DurationText.cause(text, max))));
+                        .orElseThrow(
+                                () -> ProblemException.invalid(name, text, expected + DurationText.cause(text, max))));
     }
 
     /** Formats a duration in whole hours, seconds or milliseconds. */

@@ -83,7 +83,9 @@ class ServerCheckTest {
         assertThat(check("--set " + setting + "=" + number)).isNotZero();
         assertThat(tern.err()).contains(setting, "write " + number + "s or " + number + "ms");
 
-        assertThat(check("--set backup.grace=0 --set " + setting + "=" + number + "ms")).as(tern::err).isZero();
+        assertThat(check("--set backup.grace=0 --set " + setting + "=" + number + "ms"))
+                .as(tern::err)
+                .isZero();
     }
 
     @Test
