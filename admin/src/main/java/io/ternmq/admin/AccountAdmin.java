@@ -31,7 +31,7 @@ public interface AccountAdmin {
 
     /**
      * Returns which of {@code password} and {@code secret} a {@link #put} would change. Throws if the change is invalid
-     * in itself. Changes nothing. A secret that is being rotated out is reported as {@link #PREVIOUS_SECRET}.
+     * in itself. Changes nothing. The secret that a rotation has replaced is reported as {@link #PREVIOUS_SECRET}.
      */
     @Requires(Role.ADMIN)
     List<String> changedCredentials(String name, AccountChange change);

@@ -10,7 +10,7 @@ import java.util.Set;
  * @param updates whether entries that exist are changed and adopted
  * @param reset the kinds whose entries get the default of a field that they leave out
  * @param pruned the kinds of which the owner's entries are deleted if the document has their list, but not them
- * @param keepsMessages whether an update that would delete messages is left out, with a note
+ * @param keepsMessages whether an update that would delete messages or partitions is left out, with a note
  */
 public record ApplyOptions(boolean updates, Set<Kind> reset, Set<Kind> pruned, boolean keepsMessages) {
 

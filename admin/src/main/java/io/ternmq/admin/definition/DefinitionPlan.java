@@ -103,13 +103,21 @@ public final class DefinitionPlan {
     private void planQueue(DefinitionAdmin.Document current) {
         int batchMax = hasRole(Role.OPERATOR) ? Integer.MAX_VALUE : SLOW_BATCH_MAX;
         var groupSection = new GroupSection(admin, current.groups());
-        var topicSection = new TopicSection(admin, rules, current.topics());
+        var topicSection =
+                new TopicSection(admin, rules, current.topics(), !run.options().keepsMessages());
         var scheduleSection = new ScheduleSection(admin, current.schedules());
         // Groups come first, so that none consumes a new topic with the default settings.
         var groups = add(ofQueue, new SectionPlan<>(groupSection, run, document.groups(), GroupEntry::name, batchMax));
         var topics = add(ofQueue, new SectionPlan<>(topicSection, run, document.topics(), TopicEntry::name, batchMax));
         var schedules = add(
                 ofQueue, new SectionPlan<>(scheduleSection, run, document.schedules(), ScheduleBody::name, batchMax));
+        topicSection
+                .keptLarger()
+                .forEach(
+                        name -> run.notes()
+                                .add(
+                                        "topic " + name
+                                                + ": keeps its partitions, because it has more than are declared; lower them with 'tern topic set'"));
         planAlerts(current);
         checkSchedules(schedules, topics);
         checkCapacity(
@@ -234,7 +242,7 @@ public final class DefinitionPlan {
         section.rotatedOut()
                 .forEach(user -> run.notes()
                         .add("user " + user
-                                + ": the secret is the one that is being rotated out, so it is not applied"));
+                                + ": the secret is the one that a rotation has replaced, so it is not applied"));
         if (turnsLoginsOn && users.createdCount() > 0) {
             run.notes().add("the first user turns logins on, so the next run needs an administrator's credentials");
         }
@@ -320,7 +328,7 @@ public final class DefinitionPlan {
                     .filter(each -> each.deletes() != null)
                     .toList();
             throw AdminException.invalid("the changes delete " + report.messages() + " messages (expected: at most "
-                    + messagesMax + "; confirm more with messages-max): "
+                    + messagesMax + "; confirm more with --messages-max or --yes, or messages-max in REST): "
                     + deleting.stream()
                             .limit(ERROR_CHANGES_MAX)
                             .map(Change::describe)
@@ -336,7 +344,10 @@ public final class DefinitionPlan {
     private void requireApplied() {
         DefinitionAdmin.Document stored = admin.definitions().export();
         requireApplied(new GroupSection(admin, stored.groups()), document.groups(), GroupEntry::name);
-        requireApplied(new TopicSection(admin, rules, stored.topics()), document.topics(), TopicEntry::name);
+        requireApplied(
+                new TopicSection(admin, rules, stored.topics(), !run.options().keepsMessages()),
+                document.topics(),
+                TopicEntry::name);
         requireApplied(new ScheduleSection(admin, stored.schedules()), document.schedules(), ScheduleBody::name);
     }
 

@@ -12,6 +12,8 @@ import io.ternmq.admin.common.TopicDeletionPlan;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The topics of a {@link DefinitionPlan}. */
@@ -22,7 +24,11 @@ final class TopicSection implements DefinitionSection<TopicEntry> {
     private final Map<String, TopicDefinition> stored;
     private final Map<String, TopicEntry> current;
 
-    TopicSection(ServerAdmin admin, AttributeRules rules, List<TopicDefinition> topics) {
+    private final boolean mayShrink;
+    private final Set<String> keptLarger = new TreeSet<>();
+
+    TopicSection(ServerAdmin admin, AttributeRules rules, List<TopicDefinition> topics, boolean mayShrink) {
+        this.mayShrink = mayShrink;
         this.rules = rules;
         this.shardCount = admin.shards().size();
         this.admin = admin;
@@ -46,7 +52,7 @@ final class TopicSection implements DefinitionSection<TopicEntry> {
         TopicDefinition before = stored.get(name);
         TopicDefinition kept = keeps ? before : null;
         TopicDefinition given = entry.definition(kept, rules);
-        TopicDefinition counted = before == null || changesCount(given, before) ? given : before;
+        TopicDefinition counted = before == null ? given : counted(name, given, before);
         return Completed.of(TopicEntry.of(
                 new TopicDefinition(
                         name,
@@ -58,6 +64,22 @@ final class TopicSection implements DefinitionSection<TopicEntry> {
                                 DefinitionSection.orEmpty(given.attributes())),
                         counted.totalPartitions()),
                 rules));
+    }
+
+    /** Returns the definition whose partition count applies. */
+    private TopicDefinition counted(String name, TopicDefinition given, TopicDefinition before) {
+        if (!changesCount(given, before)) {
+            return before;
+        } else if (!mayShrink && count(TopicEntry.of(given, rules)) < total(before)) {
+            keptLarger.add(name);
+            return before;
+        }
+        return given;
+    }
+
+    /** Returns the topics that keep more partitions than their entries have. */
+    Set<String> keptLarger() {
+        return keptLarger;
     }
 
     private boolean changesCount(TopicDefinition given, TopicDefinition before) {

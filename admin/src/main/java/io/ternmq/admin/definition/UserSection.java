@@ -110,7 +110,7 @@ final class UserSection implements DefinitionSection<UserEntry> {
                 .toList();
     }
 
-    /** Returns the users for which the document has the secret that is being rotated out. */
+    /** Returns the users for which the document has the secret that a rotation has replaced. */
     Set<String> rotatedOut() {
         return rotatedOut;
     }

@@ -1,5 +1,7 @@
 package io.ternmq.http;
 
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.ternmq.http.auth.CrossSiteFilter;
 import io.ternmq.http.auth.HttpAuthenticator;
 import io.ternmq.http.auth.TrustedProxies;
@@ -29,6 +31,8 @@ import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +42,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Routes requests to operations: checks access, reads the whole body, and adds the common response headers. */
 final class HttpRoutes {
@@ -127,7 +132,9 @@ final class HttpRoutes {
             context.fail(400);
             return;
         }
-        Problem rejected = access.guard.check(request, access.proxies.originOf(request));
+        Problem rejected = isUtf8(request.query())
+                ? access.guard.check(request, access.proxies.originOf(request))
+                : Problem.invalidValue("query", "escapes that are no UTF-8", "text, or binary-key for a key of bytes");
         if (rejected == null) {
             context.next();
         } else {
@@ -203,6 +210,16 @@ final class HttpRoutes {
         var counted = new CountedConnection(access.authenticator.quotas());
         counted.admit(user);
         context.addEndHandler(ended -> counted.close());
+    }
+
+    /** Vert.x would replace the other bytes, so that different keys became the same. */
+    private static boolean isUtf8(@Nullable String query) {
+        return query == null
+                || query.indexOf('%') < 0
+                || ByteBufUtil.isText(
+                        Unpooled.copiedBuffer(
+                                URLDecoder.decode(query, StandardCharsets.ISO_8859_1), StandardCharsets.ISO_8859_1),
+                        StandardCharsets.UTF_8);
     }
 
     static void problem(RoutingContext context, Problem problem) {

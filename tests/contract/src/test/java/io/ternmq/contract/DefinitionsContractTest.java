@@ -231,6 +231,8 @@ class DefinitionsContractTest {
         await().atMost(PATIENCE).until(() -> admin.plan(none.pruning()).messages() == 2);
 
         admin.declare("bounded", none).close();
+        admin.declare("bounded", none.topic("bounded", 1)).close();
+        assertThat(server.topics().get("bounded").totalPartitions()).isEqualTo(2);
         if (server.capabilities().contains(Capability.SETTINGS)) {
             admin.declare("bounded", none.topic("bounded", 2, Map.of("cleanup.policy", "COMPACTION")))
                     .close();

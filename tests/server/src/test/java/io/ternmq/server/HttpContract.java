@@ -67,6 +67,7 @@ final class HttpContract {
             List.of("GET", "topics/known/messages?binary-key=A", "", "binary-key"),
             List.of("GET", "topics/known/messages?binary-key=AP8&key=1", "", "key"),
             List.of("GET", "topics/known/messages/export?binary-key=AP8&key=1", "", "key"),
+            List.of("POST", "topics/known/messages?key=caf%E9", "{\"body\":\"a\"}", "query"),
             List.of("POST", "topics/known/messages?delay=600", "{\"body\":\"a\"}", "delay"),
             List.of("POST", "topics/known/messages", "{\"body\":\"a\",\"expireAfter\":300}", "expireAfter"),
             List.of("POST", "groups/g/take?topic=known&lease=300", "", "lease"),

@@ -186,9 +186,10 @@ public final class AccountRecords {
     }
 
     private boolean isPrevious(@Nullable Account account, @Nullable String secret) {
-        Account.PreviousSecret previous = account == null ? null : account.previousAt(clock.time());
+        Account.PreviousSecret previous = account == null ? null : account.previous();
         return account != null
                 && previous != null
+                && previous.untilMs() > 0 // replaced by a rotation, which an outdated file must not undo
                 && secret != null
                 && isSecret(account.name(), secret, previous.sealed());
     }

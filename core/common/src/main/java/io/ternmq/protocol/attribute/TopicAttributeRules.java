@@ -68,7 +68,7 @@ public final class TopicAttributeRules implements AttributeRules {
         Map<String, String> changes = new TreeMap<>(wanted);
         stored.keySet().forEach(name -> changes.putIfAbsent(name, ""));
         RetentionPlan plan = RetentionPlan.of(admin, topic, changes);
-        return plan.from().equals(plan.to()) ? null : new Loss(plan.deleted(), plan.summary());
+        return plan.from().equals(plan.to()) || plan.deleted() == 0 ? null : new Loss(plan.deleted(), plan.summary());
     }
 
     private static Map<String, String> limits(Map<String, String> attributes) {

@@ -71,7 +71,7 @@ public final class DefinitionFiles {
             throw invalid(origin, malformed.getMessage());
         }
         if (documents.isEmpty()) { // a failed step of a pipeline can leave an empty file
-            throw invalid(origin, "documents: 0 (expected: at least one, such as {})");
+            throw invalid(origin, "empty, or only comments (expected: definitions, or {} for none)");
         }
         var references = References.of(variables, name -> content(directory, name));
         documents.forEach(document -> source.add(origin, document, references));

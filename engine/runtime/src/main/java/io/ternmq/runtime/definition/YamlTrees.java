@@ -201,8 +201,10 @@ public final class YamlTrees {
         Map<Object, @Nullable Object> fields = new LinkedHashMap<>();
         List<Map<?, ?>> merged = new ArrayList<>();
         while (next(parser) instanceof NodeEvent start) {
-            if (!(start instanceof ScalarEvent key) || fields.containsKey(key.getValue())) {
-                throw invalid(start.getStartMark(), "a repeated or nested key", "each name once");
+            if (!(start instanceof ScalarEvent key)) {
+                throw invalid(start.getStartMark(), "a nested key", "a name");
+            } else if (fields.containsKey(key.getValue())) {
+                throw invalid(start.getStartMark(), "a repeated key '" + key.getValue() + "'", "each name once");
             }
             count(key, 1, key.getValue().length(), depth);
             Object value = value(parser, (NodeEvent) next(parser), depth);

@@ -122,7 +122,7 @@ class DefinitionFilesTest {
             x-a: &a [*a]                                            | *a (expected: an anchor
             groups:/- &a/  <<: *a                                   | line 3: *a
             a: !secret                                              | begins with !
-            `# nothing`                                             | documents: 0
+            `# nothing`                                             | only comments
             a: [1/b: 2                                              | line 2
             owner: a/---/owner: b                                   | owner: b (expected: a
             takeOver: [a]                                           | owner: missing

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +23,8 @@ import org.springframework.core.io.Resource;
  */
 final class DeclaredDefinitions implements SmartInitializingSingleton, DisposableBean {
 
-    /** Used if it exists, and no locations are configured. */
-    static final String DEFAULT_FILE = "ternmq-definitions.yaml";
+    /** Used if they exist, and no locations are configured. */
+    static final List<String> DEFAULT_FILES = List.of("ternmq-definitions.yaml", "ternmq-definitions.yml");
 
     private final ApplicationContext context;
     private final TernMQProperties.Declared properties;
@@ -52,7 +53,9 @@ final class DeclaredDefinitions implements SmartInitializingSingleton, Disposabl
 
     private Stream<Resource> files() {
         if (properties.locations().isEmpty()) {
-            return Stream.of(context.getResource("classpath:" + DEFAULT_FILE)).filter(Resource::exists);
+            return DEFAULT_FILES.stream()
+                    .map(name -> context.getResource("classpath:" + name))
+                    .filter(Resource::exists);
         }
         return properties.locations().stream().flatMap(this::find);
     }

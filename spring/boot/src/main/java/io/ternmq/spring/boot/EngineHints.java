@@ -27,6 +27,6 @@ final class EngineHints implements RuntimeHintsRegistrar {
                 hints.reflection().registerTypeIfPresent(loader, engine, MemberCategory.INVOKE_PUBLIC_CONSTRUCTORS));
         hints.reflection().registerType(TypeReference.of(DYNAMIC_TRANSACTIONS), MemberCategory.INVOKE_PUBLIC_METHODS);
         SERVICES.forEach(hints.resources()::registerPattern);
-        hints.resources().registerPattern(DeclaredDefinitions.DEFAULT_FILE);
+        DeclaredDefinitions.DEFAULT_FILES.forEach(hints.resources()::registerPattern);
     }
 }

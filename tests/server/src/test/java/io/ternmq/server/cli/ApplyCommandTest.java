@@ -136,7 +136,6 @@ class ApplyCommandTest {
         assertThat(apply(edited))
                 .contains(
                         "updated topic shop.orders: totalPartitions 3 -> 5",
-                        "(deletes 0 of 0 messages)",
                         "updated alert channel chat: url (hidden) -> (hidden)",
                         "not in the file: group billing: retriesMax 1",
                         "not in the file: topic stray",

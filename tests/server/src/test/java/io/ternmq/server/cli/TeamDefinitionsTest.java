@@ -1,5 +1,7 @@
 package io.ternmq.server.cli;
 
+import static org.awaitility.Awaitility.await;
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.server.ServerFixture;
@@ -174,10 +176,15 @@ class TeamDefinitionsTest {
 
         write("new", "the-new-secret-of-shop\n");
         tern.succeed("user rotate shop " + line("--overlap 1h --secret-file new --credentials admin.credentials"));
-        assertThat(as("admin", "apply platform.yaml")).contains("being rotated out", "nothing to change");
+        assertThat(as("admin", "apply platform.yaml")).contains("a rotation has replaced", "nothing to change");
         write("secrets/shop", "a-third-secret-of-shop\n");
         assertThat(rejected("admin", "apply platform.yaml")).contains("end their rotation");
         as("shop", "topic list");
+        tern.succeed("user rotate tracking " + line("--overlap 1s --secret-file new --credentials admin.credentials"));
+        await().atMost(Duration.ofMinutes(1)).until(() -> tern.run(line("topic list --credentials tracking.credentials").split(" ")) != 0);
+        write("secrets/shop", "the-new-secret-of-shop\n");
+        assertThat(as("admin", "apply platform.yaml"))
+                .contains("user tracking", "a rotation has replaced", "nothing to change");
 
         edit("platform.yaml", "    secret: ${file:secrets/shop}\n", "");
         write(
