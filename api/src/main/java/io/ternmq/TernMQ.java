@@ -217,6 +217,7 @@ public interface TernMQ extends Producer, AutoCloseable {
 
     /**
      * Closes all consumers, receivers and readers, waits for in-flight sends, and releases all resources. Idempotent.
+     * Called from a handler, it returns at once, and the queue closes when the running handlers have finished.
      */
     @Override
     void close();

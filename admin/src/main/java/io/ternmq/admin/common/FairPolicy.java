@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** How a group shares its consumers among the values of a header, which are its fair keys. Immutable. */
@@ -80,15 +81,18 @@ public final class FairPolicy {
 
     /** Returns whether a group's attributes give any key a rate limit. It is cheaper than {@link #of}. */
     public static boolean hasRates(Map<String, String> attributes) {
-        for (Map.Entry<String, String> attribute : attributes.entrySet()) {
-            if (attribute.getKey().startsWith(FairSetting.RATE.attribute())
-                    && FairSetting.RATE
-                            .apply(KeyRule.DEFAULT, attribute.getValue())
-                            .isLimited()) {
-                return true;
-            }
-        }
-        return false;
+        return rulesOf(FairSetting.RATE, attributes).anyMatch(KeyRule::isLimited);
+    }
+
+    /** Returns whether any key has a concurrency limit. */
+    public static boolean limitsConcurrency(Map<String, String> attributes) {
+        return rulesOf(FairSetting.CONCURRENCY, attributes).anyMatch(rule -> rule.concurrency() > 0);
+    }
+
+    private static Stream<KeyRule> rulesOf(FairSetting setting, Map<String, String> attributes) {
+        return attributes.entrySet().stream()
+                .filter(attribute -> attribute.getKey().startsWith(setting.attribute()))
+                .map(attribute -> setting.apply(KeyRule.DEFAULT, attribute.getValue()));
     }
 
     public String header() {

@@ -74,6 +74,9 @@ public final class EngineMQ implements TernMQ {
     private final List<Runnable> closers;
     private final AtomicBoolean closed;
 
+    /** Closes the queue in place of a handler that has called {@link #close}. */
+    private volatile @Nullable Thread closer;
+
     private EngineMQ(Engine stored, OpenOptions options, @Nullable TransactionOutbox outbox) {
         this.outbox = outbox;
         ContextPropagation contextPropagation = new ContextPropagation();
@@ -339,9 +342,30 @@ public final class EngineMQ implements TernMQ {
 
     @Override
     public void close() {
+        boolean isInHandler = consumers.isInHandler(); // a handler cannot wait for itself
         if (closed.getAndSet(true)) {
-            return;
+            if (!isInHandler) {
+                awaitCloser();
+            }
+        } else if (isInHandler) {
+            closer = consumers.closeLater(this::closeNow);
+        } else {
+            closeNow();
         }
+    }
+
+    private void awaitCloser() {
+        Thread running = closer;
+        try {
+            if (running != null && !running.equals(Thread.currentThread())) {
+                running.join();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void closeNow() {
         try (outbox) {
             closers.forEach(Runnable::run);
             consumers.close();

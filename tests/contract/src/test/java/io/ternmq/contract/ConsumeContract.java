@@ -323,16 +323,18 @@ abstract class ConsumeContract {
     }
 
     @Test
-    void aHandlerThatClosesTheQueueDoesNotWaitForItself() {
-        CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    void aHandlerThatClosesTheQueueDoesNotWaitForItselfAndCanFinishItsWork() {
+        CompletableFuture<Boolean> finished = new CompletableFuture<>();
         mq.consumer(group)
                 .on(topic, message -> {
                     mq.close();
-                    closed.complete(true);
+                    mq.send(Message.to(topic).body("result"));
+                    finished.complete(true);
                 })
                 .start();
         mq.send(Message.to(topic).body("last"));
-        assertThat(closed).succeedsWithin(LONG);
+        assertThat(finished).succeedsWithin(LONG);
+        mq.close();
     }
 
     @Test

@@ -105,6 +105,26 @@ class WorkerTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aBatchThatAFairKeysLimitKeepsSmallDoesNotWait(Setup setup) {
+        try (TernMQ mq = open(setup)) {
+            mq.admin().configureGroup(name, group -> group.fairBy("tenant").concurrencyPerKey(2));
+            mq.send(Collections.nCopies(6, Message.to(name).property("tenant", "acme")));
+            var count = new AtomicInteger();
+
+            mq.consumer(name)
+                    .onBatch(
+                            name,
+                            Filter.all(),
+                            BatchSize.upTo(5).atLeast(5, NEVER),
+                            batch -> count.addAndGet(batch.size()))
+                    .start();
+
+            await().until(() -> count.get() == 6);
+        }
+    }
+
     @Tag("soak")
     @ParameterizedTest
     @EnumSource
@@ -150,6 +170,8 @@ class WorkerTest {
         "MEMORY, LEASES, consumer",
         "MEMORY, LEASES, exception",
         "MEMORY, LEASES, group",
+        "MEMORY, LEASES, interrupt",
+        "SERVER, ALLOCATED, interrupt",
         "SERVER, LEASES, group",
         "POSTGRESQL, LEASES, group",
         "SERVER, ALLOCATED, consumer",
@@ -165,13 +187,16 @@ class WorkerTest {
             consumer(mq, mode)
                     .retry(
                             switch (limit) {
-                                case "consumer" -> AT_ONCE.attempts(2);
+                                case "consumer", "interrupt" -> AT_ONCE.attempts(2);
                                 case "exception" -> AT_ONCE.deadLetterOn(IOException.class);
                                 default -> AT_ONCE;
                             })
                     .onBatch(name, Filter.all(), 20, batch -> {
                         for (ReceivedMessage each : batch) {
                             if (number(each) % 7 == 0) {
+                                if (limit.equals("interrupt")) {
+                                    Thread.currentThread().interrupt();
+                                }
                                 throw new IOException("cannot store " + each.text() + '.');
                             }
                         }

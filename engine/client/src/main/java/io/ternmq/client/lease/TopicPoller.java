@@ -286,7 +286,8 @@ final class TopicPoller {
         deliveryMode = new DeliveryMode(
                 hasNoKeys ? deliveryMode.ordering() : wanted,
                 Objects.requireNonNullElse(response.get(DeliveryMode.FAIR_FIELD), ""),
-                response.getBoolean(DeliveryMode.RATES_FIELD, false));
+                response.getBoolean(DeliveryMode.RATES_FIELD, false),
+                response.getBoolean(DeliveryMode.CONCURRENCY_FIELD, false));
     }
 
     private void warnOfIgnoredKeys(List<LeasedMessage> leases, ServerConnection serverConnection) {

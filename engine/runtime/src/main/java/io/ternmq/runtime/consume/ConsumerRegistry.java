@@ -64,6 +64,19 @@ public final class ConsumerRegistry {
         ending.forEach(EngineSubscription::leave);
     }
 
+    /** Returns whether this thread runs a handler, which must not call {@link #close}. */
+    public boolean isInHandler() {
+        return running.stream().anyMatch(EngineSubscription::isInHandler);
+    }
+
+    /** Stops receiving, and runs the task on a thread that the JVM waits for. */
+    public Thread closeLater(Runnable closing) {
+        running.forEach(each -> {
+            var _ = each.beginShutdown();
+        });
+        return JvmKeepAlive.start("ternmq-close", closing);
+    }
+
     /** Starts the batches that wait to be filled. Returns whether any consumer has an unfinished message. */
     public boolean flush() {
         return running.stream().map(EngineSubscription::flush).reduce(false, Boolean::logicalOr);
@@ -104,7 +117,8 @@ public final class ConsumerRegistry {
                         .handlerTimeout()
                         .map(timeout -> new HandlerTimeout(engine::schedule, timeout))
                         .orElse(null),
-                new FailureLog(engine::schedule));
+                new FailureLog(engine::schedule),
+                executor);
         List<TopicConsumption> topics = new ArrayList<>();
         EngineSubscription subscription = new EngineSubscription(engine, plan, member, invoker, topics, ended -> {
             running.remove(ended);

@@ -110,8 +110,8 @@ final class EngineSubscription implements Subscription {
     @Override
     public boolean close(Duration timeout) {
         CompletableFuture<Boolean> ending = beginShutdown(timeout);
-        if (invoker.isInHandler()) { // a handler cannot wait for itself
-            CompletableFuture<Boolean> _ = ending.thenApply(this::finishLeaving);
+        if (isInHandler()) { // a handler cannot wait for itself
+            JvmKeepAlive.start("ternmq-close", () -> leave(ending));
             return false;
         }
         return leave(ending);
@@ -136,15 +136,13 @@ final class EngineSubscription implements Subscription {
                 .completeOnTimeout(false, Awaiting.nanos(timeout), TimeUnit.NANOSECONDS);
     }
 
-    /**
-     * Waits for the handlers, unless called from one of them, and leaves the group. Returns whether all handlers have
-     * finished.
-     */
-    boolean leave(CompletableFuture<Boolean> ending) {
-        return finishLeaving(invoker.isInHandler() ? ending.getNow(false) : awaitShutdown(ending));
+    boolean isInHandler() {
+        return invoker.isInHandler();
     }
 
-    private boolean finishLeaving(boolean ended) {
+    /** Waits for the handlers, and leaves the group. Returns whether all handlers have finished. Not for a handler. */
+    boolean leave(CompletableFuture<Boolean> ending) {
+        boolean ended = awaitShutdown(ending);
         if (!ended) {
             LOG.warn("Leaving group '{}' while handlers are still running", plan.group());
             topics.forEach(TopicConsumption::abandon);

@@ -10,6 +10,8 @@ import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.EngineReceivedMessage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,7 @@ final class HandlerInvoker {
     private final Converters converters;
     private final @Nullable HandlerTimeout timeout;
     private final FailureLog failureLog;
+    private final Executor executor;
     private final FailureMdc failureMdc = new FailureMdc();
 
     @SuppressWarnings("ThreadLocalUsage") // per subscription, so that each detects only its own handlers
@@ -35,7 +38,9 @@ final class HandlerInvoker {
             ContextPropagation contextPropagation,
             Converters converters,
             @Nullable HandlerTimeout timeout,
-            FailureLog failureLog) {
+            FailureLog failureLog,
+            Executor executor) {
+        this.executor = executor;
         this.failureLog = failureLog;
         this.timeout = timeout;
         this.group = group;
@@ -80,6 +85,18 @@ final class HandlerInvoker {
             isRunning[0] = false;
             handling.end();
         }
+    }
+
+    /**
+     * Clears the interrupt that a failed call has left, so that this thread can make another. Returns false instead if the
+     * interrupt may come from the executor's shutdown.
+     */
+    boolean tryClearInterrupt() {
+        if (executor instanceof ExecutorService service && service.isShutdown()) {
+            return false;
+        }
+        var _ = Thread.interrupted();
+        return true;
     }
 
     FailureLog failureLog() {

@@ -11,16 +11,21 @@ final class JvmKeepAlive {
     void set(boolean isNeeded) {
         if (isNeeded && released == null) {
             CountDownLatch latch = new CountDownLatch(1);
-            Thread.ofPlatform()
-                    .name("ternmq-keep-alive")
-                    .daemon(false)
-                    .inheritInheritableThreadLocals(false)
-                    .start(() -> await(latch));
+            start("ternmq-keep-alive", () -> await(latch));
             released = latch;
         } else if (!isNeeded && released != null) {
             released.countDown();
             released = null;
         }
+    }
+
+    /** Runs a task that the JVM waits for. */
+    static Thread start(String name, Runnable task) {
+        return Thread.ofPlatform()
+                .name(name)
+                .daemon(false)
+                .inheritInheritableThreadLocals(false)
+                .start(task);
     }
 
     private static void await(CountDownLatch latch) {

@@ -129,7 +129,7 @@ final class LeaseProcessor {
                 overdueCount.decrementAndGet();
                 piece.forEach(HeldMessage::clearOverdue);
             }
-            var outcomes = new CallOutcomes(piece, failure instanceof InterruptedException);
+            var outcomes = new CallOutcomes(piece);
             handlerInvoker.withFailureMdc(
                     () -> Failures.settle(messages, HeldMessage.orderingOf(messages), failure, outcomes));
             if (failure instanceof InterruptedException) {
@@ -154,11 +154,9 @@ final class LeaseProcessor {
 
     private final class CallOutcomes implements Failures.Outcomes<HeldMessage> {
         private final List<HeldMessage> piece;
-        private final boolean isInterrupted;
 
-        CallOutcomes(List<HeldMessage> piece, boolean isInterrupted) {
+        CallOutcomes(List<HeldMessage> piece) {
             this.piece = piece;
-            this.isInterrupted = isInterrupted;
         }
 
         @Override
@@ -188,10 +186,7 @@ final class LeaseProcessor {
 
         @Override
         public boolean tryAlone(HeldMessage message) {
-            if (isInterrupted
-                    || Thread.currentThread().isInterrupted()
-                    || stopping.getAsBoolean()
-                    || message.isExpired()) {
+            if (stopping.getAsBoolean() || message.isExpired() || !handlerInvoker.tryClearInterrupt()) {
                 message.release();
                 return false;
             }

@@ -85,7 +85,7 @@ final class ReadPiece {
                     .forEach(entry -> returned.add(Returned.afterBackoff(entry)));
         } catch (Throwable failure) { // any exception or error from the application fails its messages
             invoker.withFailureMdc(
-                    () -> Failures.settle(call, window.ordering(), failure, new CallOutcomes(invoker, topic, failure)));
+                    () -> Failures.settle(call, window.ordering(), failure, new CallOutcomes(invoker, topic)));
             if (failure instanceof InterruptedException) {
                 Thread.currentThread().interrupt();
             }
@@ -95,12 +95,10 @@ final class ReadPiece {
     private final class CallOutcomes implements Failures.Outcomes<Entry> {
         private final HandlerInvoker invoker;
         private final TopicPlan topic;
-        private final boolean isInterrupted;
 
-        CallOutcomes(HandlerInvoker invoker, TopicPlan topic, Throwable failure) {
+        CallOutcomes(HandlerInvoker invoker, TopicPlan topic) {
             this.invoker = invoker;
             this.topic = topic;
-            this.isInterrupted = failure instanceof InterruptedException;
         }
 
         @Override
@@ -131,7 +129,7 @@ final class ReadPiece {
         @Override
         public boolean tryAlone(Entry entry) {
             int returnedCount = returned.size();
-            if (isInterrupted || Thread.currentThread().isInterrupted() || window.isStopping()) {
+            if (window.isStopping() || !invoker.tryClearInterrupt()) {
                 returned.add(Returned.afterBackoff(entry));
             } else {
                 invoke(invoker, topic, List.of(entry));

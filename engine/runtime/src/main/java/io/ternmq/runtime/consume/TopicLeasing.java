@@ -308,14 +308,17 @@ final class TopicLeasing implements TopicConsumption, Isolation.Participant {
         start(filler != null && mayFill(messages) ? filler.add(messages) : pieces(messages));
     }
 
-    /** An ordered call has only one key, and waiting would make the messages of a rate limit start in a burst. */
+    /**
+     * An ordered call has only one key, and a concurrency limit may admit too few messages. Those of a rate limit would
+     * start in a burst.
+     */
     private boolean mayFill(List<HeldMessage> messages) {
         DeliveryMode mode = messages.get(0).batch().mode();
-        boolean mayFill = mode.ordering() != Ordering.ALL && !mode.hasRates();
+        boolean mayFill = mode.ordering() != Ordering.ALL && !mode.hasRates() && !mode.limitsConcurrency();
         if (!mayFill && !hasWarnedOfFilling) {
             hasWarnedOfFilling = true;
             LOG.warn(
-                    "Batches of topic '{}' do not wait to be filled, because group '{}' is ordered or has rate limits",
+                    "Batches of topic '{}' do not wait to be filled, because group '{}' is ordered or limits its fair keys",
                     topic.topic(),
                     plan.group());
         }

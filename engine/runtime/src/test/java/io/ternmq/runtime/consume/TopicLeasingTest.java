@@ -322,7 +322,7 @@ class TopicLeasingTest {
     @ParameterizedTest
     @CsvSource({"false, false, 0", "true, false, 1", "false, true, 1"})
     void aTimedOutHandlerKeepsItsLeaseOnlyInAnOrderedOrAFairGroup(boolean isOrdered, boolean isFair, int renewals) {
-        member.mode = new DeliveryMode(isOrdered ? Ordering.ALL : Ordering.NONE, isFair ? "tenant" : "", false);
+        member.mode = new DeliveryMode(isOrdered ? Ordering.ALL : Ordering.NONE, isFair ? "tenant" : "", false, false);
         begin(isOrdered, threads::add, Optional.of(Duration.ofSeconds(1)), message -> {
             Runnable renewal = engine.scheduled.remove();
             engine.scheduled.remove().run(); // the timeout
@@ -340,7 +340,7 @@ class TopicLeasingTest {
     @ParameterizedTest
     @CsvSource({"true, 1000, 30", "true, 1001, 1", "false, 1001, 30"})
     void messagesOfAKeyWithARateDoNotStartTogetherAfterAWait(boolean hasRates, long waitMs, int startedCount) {
-        member.mode = new DeliveryMode(Ordering.NONE, "tenant", hasRates);
+        member.mode = new DeliveryMode(Ordering.NONE, "tenant", hasRates, false);
         begin(false, threads::add);
         member.give(30);
         nowNs += Duration.ofMillis(waitMs).toNanos();
@@ -355,7 +355,7 @@ class TopicLeasingTest {
     @CsvSource({"1, 10, 6", "10, 95, 60"})
     void aGroupWithRatesReceivesOnlyForFreeHandlers(int size, int firstCount, int freeCount) {
         batchSize = size;
-        member.mode = new DeliveryMode(Ordering.NONE, "tenant", true);
+        member.mode = new DeliveryMode(Ordering.NONE, "tenant", true, false);
         begin(false, threads::add);
         member.asked.clear();
         member.give(firstCount);
@@ -514,7 +514,8 @@ class TopicLeasingTest {
                 new ContextPropagation(),
                 new Converters(List.of()),
                 timeout.map(time -> new HandlerTimeout(engine::schedule, time)).orElse(null),
-                new FailureLog((_, _) -> () -> {}));
+                new FailureLog((_, _) -> () -> {}),
+                executor);
         TopicLeasing leasing =
                 new TopicLeasing(engine, member, plan, topic, handlerInvoker, executor, new Isolation(engine));
         leasing.resume();

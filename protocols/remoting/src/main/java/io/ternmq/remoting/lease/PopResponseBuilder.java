@@ -190,6 +190,9 @@ final class PopResponseBuilder implements ReceiveCollector {
             if (end.mode().isFair()) {
                 response.field(DeliveryMode.FAIR_FIELD, end.mode().fairHeader());
             }
+            if (end.mode().limitsConcurrency()) {
+                response.field(DeliveryMode.CONCURRENCY_FIELD, "true");
+            }
             if (end.mode().hasRates()) {
                 response.field(DeliveryMode.RATES_FIELD, "true");
             }

@@ -83,8 +83,14 @@ final class Expressions {
                 name,
                 attribute,
                 "a duration, such as 10s or 5m",
-                text -> DurationText.parse(text, Duration.ZERO)
-                        .orElseGet(() -> DurationFormatterUtils.detectAndParse(text)));
+                text -> DurationText.parse(text, Duration.ZERO).orElseGet(() -> inSpringNotation(text)));
+    }
+
+    private static Duration inSpringNotation(String text) {
+        if (DurationText.lacksUnit(text)) {
+            throw new IllegalArgumentException("the unit is missing");
+        }
+        return DurationFormatterUtils.detectAndParse(text);
     }
 
     Optional<Boolean> flag(String name, String attribute) {

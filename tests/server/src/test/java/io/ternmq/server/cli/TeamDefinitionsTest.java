@@ -1,13 +1,13 @@
 package io.ternmq.server.cli;
 
-import static org.awaitility.Awaitility.await;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.ternmq.server.ServerFixture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -181,7 +181,10 @@ class TeamDefinitionsTest {
         assertThat(rejected("admin", "apply platform.yaml")).contains("end their rotation");
         as("shop", "topic list");
         tern.succeed("user rotate tracking " + line("--overlap 1s --secret-file new --credentials admin.credentials"));
-        await().atMost(Duration.ofMinutes(1)).until(() -> tern.run(line("topic list --credentials tracking.credentials").split(" ")) != 0);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> tern.run(line("topic list --credentials tracking.credentials")
+                                .split(" "))
+                        != 0);
         write("secrets/shop", "the-new-secret-of-shop\n");
         assertThat(as("admin", "apply platform.yaml"))
                 .contains("user tracking", "a rotation has replaced", "nothing to change");

@@ -105,7 +105,7 @@ class SettingsDocTest {
         | size | `1048576`, `64MiB`, `64mb`, `64 M`, `20Gi` | B, KiB, MiB, GiB, TiB; each is 1,024 of the one before, also as KB, MB, GB, TB |
         | duration | `90s`, `3 days`, `1h30m`, `2w`, `6mo`, `1y`, `PT72H` | ms, s, m, h, d, w, mo (30 days), y (365 days) |
 
-        - Numbers are whole. A duration other than 0 needs a unit, except in Spring's own notation for its properties.
+        - Numbers are whole. A duration other than 0 needs a unit, except in Spring Boot's own notation for properties.
         - The case of letters does not matter, in `TRUE` and `Async` neither. **The exception is `6M`.** Where it could mean
           six months, as in a retention time, it is rejected: write `6m` or `6mo`. Elsewhere it means minutes.
         - Topic attributes and live settings are stored in units up to days, so `6mo` is shown as `180d`.
