@@ -22,10 +22,14 @@ public record AlertRule(
         long repeatMs,
         List<String> channels,
         boolean enabled) {
+    /** The subject of an alert about the whole server. */
+    public static final String SERVER = "server";
+
     public static final long REPEAT_MS = TimeUnit.HOURS.toMillis(4);
 
     private static final long REPEAT_MS_MIN = TimeUnit.MINUTES.toMillis(1);
     private static final long TIME_MS_MAX = TimeUnit.DAYS.toMillis(30);
+    private static final int PERCENT = 100;
     private static final int PATTERNS_MAX = 100;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,100}");
     private static final Pattern GLOB = Pattern.compile("[^\\p{Cntrl}]{1,255}");
@@ -70,6 +74,23 @@ public record AlertRule(
                 REPEAT_MS,
                 List.of(),
                 true);
+    }
+
+    /** Throws if the rule could never fire. The constructor must accept such a rule, because it may be stored. */
+    public void requireEffect() {
+        long valueMax = switch (watch) {
+            case DISK, RATE_DROP, EXPIRING -> PERCENT;
+            case HEALTH -> HealthProblem.Level.values().length;
+            case FAILED_SCHEDULE -> 1;
+            default -> Long.MAX_VALUE;
+        };
+        check(above < valueMax, "above: " + above, "less than " + valueMax + ", or the rule could never fire");
+        boolean isOfServer =
+                watch == AlertMetric.DISK || watch == AlertMetric.DAMAGE || watch == AlertMetric.BACKUP_AGE;
+        check(
+                !isOfServer || appliesTo(SERVER),
+                of.isEmpty() ? "except: " + String.join(" ", except) : "of: " + String.join(" ", of),
+                "none, because this metric is of the whole server");
     }
 
     public boolean appliesTo(String subject) {

@@ -236,7 +236,8 @@ public interface DeadLetterAdmin {
     /**
      * Conditions that a dead letter must meet. A null component matches everything.
      *
-     * @param error a part of the last error, in which {@code *} stands for any text; empty for those without an error
+     * @param error a part of the last error, in which {@code *} stands for any text; empty for those without an error;
+     *     or the result of {@link #exactly}
      * @param topics its original topic is one of these
      * @param from the earliest time at which it became a dead letter, inclusive
      * @param to the latest such time, exclusive
@@ -251,12 +252,27 @@ public interface DeadLetterAdmin {
             MessageQuery.Filter filter,
             long fromOffset,
             boolean onlyLeft) {
+        private static final String EXACT = "\0=";
+
         public static final Selection ALL = of(MessageQuery.Filter.ALL);
 
         public Selection {
             if (from != null && to != null && to.isBefore(from)) {
                 throw AdminException.invalid("to: " + to + " (expected: not before the start, " + from + ")");
             }
+        }
+
+        /**
+         * Returns the error condition for just the dead letters that a {@link Cause} counts. It is no component of its
+         * own, because a leader of an older version would ignore that, and select more. This way it selects none.
+         */
+        public static String exactly(String error) {
+            return EXACT + error;
+        }
+
+        /** Returns the argument of {@link #exactly}; null for any other condition. */
+        public @Nullable String exactError() {
+            return error != null && error.startsWith(EXACT) ? error.substring(EXACT.length()) : null;
         }
 
         public static Selection of(MessageQuery.Filter filter) {
@@ -275,9 +291,20 @@ public interface DeadLetterAdmin {
         @Override
         public String toString() {
             var text = new StringJoiner(", ").setEmptyValue("all");
-            String[] names = {"error", "topics", "from", "to", "key", "tag", "sql", "text"};
+            String[] names = {
+                exactError() == null ? "error" : "exact error", "topics", "from", "to", "key", "tag", "sql", "text"
+            };
             @Nullable
-            Object[] values = {error, topics, from, to, filter.key(), filter.tag(), filter.sql(), filter.text()};
+            Object[] values = {
+                exactError() == null ? error : exactError(),
+                topics,
+                from,
+                to,
+                filter.key(),
+                filter.tag(),
+                filter.sql(),
+                filter.text()
+            };
             for (int i = 0; i < names.length; i++) {
                 if (values[i] != null) {
                     text.add(names[i] + "=" + values[i]);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * in arguments, and unescapes every {@link Name} in results.
  */
 public final class EscapingAdmin extends ForwardingAdmin implements ServerAdmin {
+    private static final Set<String> TOPIC_CREATIONS =
+            Set.of("topics.create", "topics.createWithTotal", "topics.put", "topics.putWithTotal");
+
     private static final ClassValue<RecordComponent[]> COMPONENTS = new ClassValue<>() {
         @Override
         protected RecordComponent[] computeValue(Class<?> type) {
@@ -77,10 +81,32 @@ public final class EscapingAdmin extends ForwardingAdmin implements ServerAdmin 
     private static @Nullable Object invokeOn(AdminAreas target, AdminCall call) {
         Method method = call.operation().method();
         try {
+            requireIntendedName(target, call);
             Object result = convertArguments(call, NameConversion.TO_STORED).applyTo(target);
             return convert(result, method.getAnnotation(Name.class), NameConversion.TO_SHOWN);
         } catch (AdminException rejection) {
             throw new AdminException(rejection.kind(), rejection.code(), NameEscaping.unescape(rejection.detail()));
+        }
+    }
+
+    /** Rejects the creation of a topic or group whose name would be shown otherwise than it was typed. */
+    private static void requireIntendedName(AdminAreas target, AdminCall call) {
+        boolean isGroup = call.operation().name().equals("groups.put");
+        if (!(isGroup || TOPIC_CREATIONS.contains(call.operation().name()))
+                || !(call.arguments().getFirst() instanceof String name)) {
+            return;
+        }
+        boolean isDots = name.equals(".") || name.equals("..");
+        if (isDots || (isGroup && !name.equals(name.strip()))) {
+            Supplier<Object> lookup = isGroup
+                    ? () -> target.groups().settings(NameEscaping.escapeGroup(name))
+                    : () -> target.topics().settings(NameEscaping.escape(name));
+            if (AdminException.ifFound(lookup).isEmpty()) {
+                throw AdminException.invalidValue(
+                        "name",
+                        "'" + name + "'",
+                        isDots ? "a name other than . and .." : "no space at its start or end");
+            }
         }
     }
 

@@ -11,13 +11,15 @@ import org.jspecify.annotations.Nullable;
  * @param reports events from clients with tracing enabled, oldest first
  * @param isReported false if clients do not trace or their events have been deleted
  * @param truncated true if more groups consume the topic than are listed; otherwise null
+ * @param hidden true if groups are left out because the caller may not see them; otherwise null
  */
 public record MessageTrace(
         MessageView message,
         List<GroupTrace> groups,
         List<Report> reports,
         boolean isReported,
-        @Nullable Boolean truncated) {
+        @Nullable Boolean truncated,
+        @Nullable Boolean hidden) {
     public enum Standing {
         /** Not yet delivered. */
         WAITING,

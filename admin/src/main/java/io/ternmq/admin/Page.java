@@ -13,12 +13,22 @@ import org.jspecify.annotations.Nullable;
  * One page of a list.
  *
  * @param next the cursor of the next page; null on the last page
+ * @param unexamined how many offsets a scan of messages still has before it; null for other lists
  */
-public record Page<T>(List<T> items, @Nullable String next) {
+public record Page<T>(
+        List<T> items, @Nullable String next, @Nullable Long unexamined) {
     public static final int LIMIT_MAX = 1_000;
 
     public Page {
         items = List.copyOf(items);
+    }
+
+    public Page(List<T> items, @Nullable String next) {
+        this(items, next, null);
+    }
+
+    public <R> Page<R> withItems(List<R> others) {
+        return new Page<>(others, next, unexamined);
     }
 
     /**
@@ -109,6 +119,6 @@ public record Page<T>(List<T> items, @Nullable String next) {
     }
 
     public <R> Page<R> map(Function<T, R> view) {
-        return new Page<>(items.stream().map(view).toList(), next);
+        return withItems(items.stream().map(view).toList());
     }
 }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param sent message counts by topic
  * @param disk the usage of the data disk
  * @param damage the number of corrupt ranges in the log
+ * @param recentDeadLetters by group, the retained ones that count as new; null if unknown
  */
 public record Reading(
         String shard,
@@ -19,7 +20,22 @@ public record Reading(
         Map<String, Long> deadLetters,
         Map<String, Sent> sent,
         State disk,
-        State damage) {
+        State damage,
+        @Nullable Map<String, Long> recentDeadLetters) {
+    /** For this long, a dead letter counts as new. */
+    public static final long DEAD_LETTER_WINDOW_MS = 15 * 60_000;
+
+    /** For a sample without recent dead letters. */
+    public Reading(
+            String shard,
+            @Nullable Map<String, GroupLag> lags,
+            Map<String, Long> deadLetters,
+            Map<String, Sent> sent,
+            State disk,
+            State damage) {
+        this(shard, lags, deadLetters, sent, disk, damage, null);
+    }
+
     /**
      * @param waitingMs the age of the oldest message
      * @param topic the topic of that message

@@ -1,6 +1,7 @@
 package io.ternmq.admin;
 
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ public interface SettingAdmin {
      * @param expected describes the valid values
      * @param warning null, except from a node of 0.6 with a duration that lacks its unit
      * @param configured the value after a {@link #reset}; null unless the source is {@link #LIVE}
+     * @param previous the value before a change; null in a list
      */
     record SettingView(
             String key,
@@ -27,7 +29,18 @@ public interface SettingAdmin {
             String expected,
             boolean isLive,
             @Nullable String warning,
-            @Nullable String configured) {}
+            @Nullable String configured,
+            @Nullable String previous)
+            implements Audited.Result {
+        public SettingView after(SettingView before) {
+            return new SettingView(key, value, source, doc, expected, isLive, warning, configured, before.value);
+        }
+
+        @Override
+        public Map<String, String> auditDetails() {
+            return previous == null ? Map.of() : Map.of("previous", previous);
+        }
+    }
 
     /** Returns the settings of the node that leads the metadata shard, in the order in which they are documented. */
     List<SettingView> list();
@@ -36,11 +49,12 @@ public interface SettingAdmin {
     @Requires(Role.ADMIN)
     @Audited(
             value = "setting set",
-            parameters = {"subject", "value"})
+            parameters = {"subject", "value"},
+            result = "*")
     SettingView set(String key, String value);
 
     /** Removes the value given with {@link #set}, if any, so that the configured one applies again. */
     @Requires(Role.ADMIN)
-    @Audited(value = "setting reset", parameters = "subject")
+    @Audited(value = "setting reset", parameters = "subject", result = "*")
     SettingView reset(String key);
 }

@@ -34,6 +34,9 @@ public interface TimerAdmin {
      */
     Page<TimedMessage> pendingOf(@Name String topic, Page.Request page);
 
+    /** Returns the message with this id that is due first, with its whole body. Throws if none is waiting. */
+    TimedMessage get(@Name String topic, String id);
+
     /** Returns the topic of the message with this handle. May throw if the message is no longer waiting. */
     @Name
     String topicOf(String handle);

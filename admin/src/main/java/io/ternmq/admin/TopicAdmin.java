@@ -128,6 +128,13 @@ public interface TopicAdmin {
     @Requires(Role.APPLICATION)
     long purgeWithin(@Name String name, List<NumberedOffset> ends);
 
+    /**
+     * Returns how many retained offsets before these ends have no message, because of transactions or compaction. In a
+     * very large topic, it counts only the oldest.
+     */
+    @Requires(Role.APPLICATION)
+    long countGaps(@Name String name, List<NumberedOffset> ends);
+
     /** Returns the number of retained messages that were stored more than this many milliseconds ago. */
     @Requires(Role.APPLICATION)
     long countOlder(@Name String name, long ageMs);

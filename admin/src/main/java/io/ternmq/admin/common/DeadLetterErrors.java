@@ -1,6 +1,7 @@
 package io.ternmq.admin.common;
 
 import io.ternmq.admin.DeadLetterAdmin.Cause;
+import io.ternmq.admin.DeadLetterAdmin.Selection;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -43,8 +44,18 @@ public final class DeadLetterErrors {
         return member.lookingAt() ? text.substring(member.end()) : text;
     }
 
+    /** Returns the selection's condition on errors; null if it has none. */
+    static @Nullable Predicate<String> matcher(Selection selection) {
+        String exact = selection.exactError();
+        if (exact != null) {
+            return error -> error.equals(exact) || pattern(error).equals(exact);
+        }
+        String part = selection.error();
+        return part == null ? null : containing(part);
+    }
+
     /** @param wanted a part of the error, in which {@code *} stands for any text; empty for no error */
-    static Predicate<String> matcher(String wanted) {
+    static Predicate<String> containing(String wanted) {
         String[] parts = wanted.split("\\*", -1);
         return error -> {
             int at = 0;

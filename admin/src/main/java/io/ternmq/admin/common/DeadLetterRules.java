@@ -237,15 +237,44 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
         }
         long first = selection.onlyLeft() && topics.size() == 1 ? markedBelow(topics.get(0)) : 0;
         MessageQuery query = query(selection, newestFirst, first, bodyBytesMax);
+        return selection.onlyLeft() ? unresolved(topics, query, selection, page) : scan(topics, query, selection, page);
+    }
+
+    /** Fills a page with unresolved dead letters, although the storage's pages also have the resolved ones. */
+    private Page<DeadLetter> unresolved(List<T> topics, MessageQuery query, Selection selection, Page.Request page) {
         long deadlineMs = clockMs.getAsLong() + SCAN_MS_MAX;
-        Page<DeadLetter> found = scan(topics, query, selection, page);
-        while (selection.onlyLeft()
-                && found.items().isEmpty()
-                && found.next() != null
-                && clockMs.getAsLong() < deadlineMs) {
-            found = scan(topics, query, selection, new Page.Request(found.next(), page.limit()));
+        List<DeadLetter> found = new ArrayList<>();
+        var size = new PageSize();
+        Page<DeadLetter> part;
+        String cursor = page.after();
+        do {
+            part = scan(topics, query, selection, new Page.Request(cursor, page.limit()));
+            int fitting = fitting(part.items(), page.limit() - found.size());
+            if (fitting < part.items().size()) { // only the storage can make a cursor for that position
+                part = scan(topics, query, selection, new Page.Request(cursor, fitting));
+            }
+            for (DeadLetter letter : onlyLeft(part.items())) {
+                var _ = size.add(letter.message(), letter.message().body().length);
+                found.add(letter);
+            }
+            cursor = part.next();
+        } while (cursor != null && found.size() < page.limit() && size.isSmall() && clockMs.getAsLong() < deadlineMs);
+        return part.withItems(found);
+    }
+
+    /** Returns the length of the longest beginning that has no more than this many unresolved dead letters. */
+    private static int fitting(List<DeadLetter> letters, int leftMax) {
+        int left = 0;
+        for (int i = 0; i < letters.size(); i++) {
+            if (!letters.get(i).isRedriven() && ++left > leftMax) {
+                return i;
+            }
         }
-        return found;
+        return letters.size();
+    }
+
+    private static List<DeadLetter> onlyLeft(List<DeadLetter> letters) {
+        return letters.stream().filter(letter -> !letter.isRedriven()).toList();
     }
 
     private static MessageQuery query(Selection selection, boolean newestFirst, long first, int bodyBytesMax) {
@@ -261,19 +290,14 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
     }
 
     private Page<DeadLetter> scan(List<T> topics, MessageQuery query, Selection selection, Page.Request page) {
-        Predicate<String> error = selection.error() == null ? null : DeadLetterErrors.matcher(selection.error());
+        Predicate<String> error = DeadLetterErrors.matcher(selection);
         Set<String> origins = selection.topics() == null ? null : Set.copyOf(selection.topics());
-        Page<DeadLetter> found = scan(
+        return scan(
                 topics,
                 query,
                 (failure, origin) -> (origins == null || (origin != null && origins.contains(origin)))
                         && (error == null || error.test(DeadLetterErrors.error(failure))),
                 page);
-        return new Page<>(
-                found.items().stream()
-                        .filter(letter -> !selection.onlyLeft() || !letter.isRedriven())
-                        .toList(),
-                found.next());
     }
 
     /** Reads from an offset on. The page's cursor is the offset to continue at. */
@@ -283,7 +307,7 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
                 List.of(topic), query(selection, false, first, bodyBytesMax), selection, Page.Request.first(countMax));
         String cursor = page.next();
         return new Page<>(
-                page.items(),
+                selection.onlyLeft() ? onlyLeft(page.items()) : page.items(),
                 cursor == null
                         ? null
                         : ScanCursor.parse(cursor)
@@ -675,7 +699,9 @@ public abstract class DeadLetterRules<T> implements DeadLetterAdmin {
             String id = ids.get(next[0]);
             String problem = null;
             try {
-                var _ = resolveNamed(group, resolution, id, Edit.NONE);
+                boolean wasResolved =
+                        resolveNamed(group, resolution, id, Edit.NONE).isRedriven();
+                problem = wasResolved && resolution.action() == Action.DISCARD ? Failure.RESOLVED : null;
             } catch (RuntimeException failure) {
                 problem = problem(failure);
             }

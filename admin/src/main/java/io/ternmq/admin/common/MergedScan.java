@@ -41,6 +41,9 @@ public final class MergedScan<T> {
 
         /** Returns the offset at which a later scan continues. */
         long position();
+
+        /** Returns the number of offsets from the position to the end of the scan. */
+        long remaining();
     }
 
     private record Head<T>(T message, int source) {}
@@ -61,7 +64,12 @@ public final class MergedScan<T> {
     /** Returns the page. Its cursor is null at the end. */
     public Page<T> page(int limit) {
         List<T> found = take(limit);
-        return new Page<>(found, isFinished() ? null : cursor());
+        return isFinished()
+                ? new Page<>(found, null)
+                : new Page<>(
+                        found,
+                        cursor(),
+                        sources.stream().mapToLong(Source::remaining).sum());
     }
 
     public boolean isFinished() {

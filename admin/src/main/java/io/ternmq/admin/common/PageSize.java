@@ -52,6 +52,11 @@ public final class PageSize {
         return ++count == 1 || (bodyBytes <= BYTES_MAX && propertyBytes <= BYTES_MAX);
     }
 
+    /** Returns whether another whole page could be added without exceeding the limit by much. */
+    public boolean isSmall() {
+        return Math.max(bodyBytes, propertyBytes) < BYTES_MAX / 4;
+    }
+
     public boolean isFull() {
         return bodyBytes >= BYTES_MAX || propertyBytes >= BYTES_MAX;
     }

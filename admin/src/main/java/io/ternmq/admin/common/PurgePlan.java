@@ -1,6 +1,7 @@
 package io.ternmq.admin.common;
 
 import io.ternmq.admin.AdminAreas;
+import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Name;
 import io.ternmq.admin.NumberedOffset;
 import io.ternmq.admin.Page;
@@ -44,14 +45,20 @@ public record PurgePlan(@Name String topic, long messages, List<Range> partition
             }
         }
         ranges.sort(Comparator.comparingInt(Range::partitionNumber));
-        long messages = ranges.stream()
+        long offsets = ranges.stream()
                 .mapToLong(range -> range.endOffset - range.firstOffset)
                 .sum();
-        return new PurgePlan(topic, messages, ranges);
+        long gaps = AdminException.ifSupported(() -> admin.topics().countGaps(topic, endsOf(ranges)))
+                .orElse(0L);
+        return new PurgePlan(topic, Math.max(0, offsets - gaps), ranges);
     }
 
     public List<NumberedOffset> ends() {
-        return partitions.stream()
+        return endsOf(partitions);
+    }
+
+    private static List<NumberedOffset> endsOf(List<Range> ranges) {
+        return ranges.stream()
                 .map(range -> new NumberedOffset(range.partitionNumber, range.endOffset))
                 .toList();
     }

@@ -99,7 +99,7 @@ public record TraceRules(Storage storage) {
         List<GroupTrace> groups =
                 names.stream().sorted().limit(GROUPS_MAX).map(this::trace).toList();
         return new MessageTrace(
-                storage.message(), groups, reports, !reports.isEmpty(), names.size() > GROUPS_MAX ? true : null);
+                storage.message(), groups, reports, !reports.isEmpty(), names.size() > GROUPS_MAX ? true : null, null);
     }
 
     private GroupTrace trace(String group) {

@@ -55,6 +55,9 @@ final class RuleSection implements DefinitionSection<RuleJson> {
                         "alert rule " + name + ": channel: " + channel + " (expected: one of " + channels + ")");
             }
         }
+        if (!RuleJson.of(rule).equals(current.get(name))) {
+            rule.requireEffect();
+        }
         return Completed.of(RuleJson.of(rule));
     }
 

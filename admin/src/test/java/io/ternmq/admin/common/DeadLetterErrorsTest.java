@@ -42,8 +42,8 @@ class DeadLetterErrorsTest {
 
     @Test
     void anEmptyTextSelectsOnlyTheDeadLettersWithoutAnError() {
-        assertThat(DeadLetterErrors.matcher("")).accepts("").rejects("timeout");
-        assertThat(DeadLetterErrors.matcher("a*c")).accepts("ac", "xabcx").rejects("ca", "");
+        assertThat(DeadLetterErrors.containing("")).accepts("").rejects("timeout");
+        assertThat(DeadLetterErrors.containing("a*c")).accepts("ac", "xabcx").rejects("ca", "");
     }
 
     @Test
@@ -68,7 +68,7 @@ class DeadLetterErrorsTest {
                     .isEqualTo(texts.size());
             for (Cause cause : all.causes()) {
                 assertThat(texts.stream()
-                                .filter(DeadLetterErrors.matcher(Objects.requireNonNull(cause.error())))
+                                .filter(DeadLetterErrors.containing(Objects.requireNonNull(cause.error())))
                                 .count())
                         .as("seed %d: %s", seed, cause)
                         .isGreaterThanOrEqualTo(cause.count());

@@ -35,7 +35,9 @@ final class TailJobs {
     }
 
     private static boolean isVersioned(StoredMessage message) {
-        return isJob(message) || message.properties().containsKey(PropertyNames.REDRIVEN_FROM);
+        return isJob(message)
+                || message.reserved().containsKey(PropertyNames.RESCHEDULED)
+                || message.properties().containsKey(PropertyNames.REDRIVEN_FROM);
     }
 
     private static String keyOf(StoredMessage message) {

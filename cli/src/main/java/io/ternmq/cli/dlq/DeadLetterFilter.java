@@ -21,6 +21,12 @@ final class DeadLetterFilter {
             description = "the last error contains this text; * stands for any text, and '' for no error")
     private @Nullable String error;
 
+    @Option(
+            names = "--exact-error",
+            paramLabel = "TEXT",
+            description = "the last error is this one, as a count shows it")
+    private @Nullable String exactError;
+
     @Option(names = "--topic", paramLabel = "TOPIC", description = "from this original topic; may be repeated")
     private List<String> topics = List.of();
 
@@ -47,7 +53,7 @@ final class DeadLetterFilter {
 
     boolean isGiven() {
         return !topics.isEmpty()
-                || Stream.of(error, fromTime, toTime, key, orderingKey, tag, text, sql)
+                || Stream.of(error, exactError, fromTime, toTime, key, orderingKey, tag, text, sql)
                         .anyMatch(Objects::nonNull);
     }
 
@@ -63,8 +69,11 @@ final class DeadLetterFilter {
         if (from != null && to != null && to.isBefore(from)) {
             throw new UsageException("--to-time: '" + toTime + "' (expected: not before --from-time)");
         }
+        if (error != null && exactError != null) {
+            throw new UsageException("--error: '" + error + "' (expected: none, as --exact-error is given)");
+        }
         return new Selection(
-                error,
+                exactError == null ? error : Selection.exactly(exactError),
                 topics.isEmpty() ? null : topics,
                 from,
                 to,

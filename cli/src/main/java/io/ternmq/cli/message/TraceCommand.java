@@ -68,7 +68,9 @@ final class TraceCommand extends QueueCommand {
                 context.out().println(format.line(trace.message(), false));
                 print(groups);
                 print(events);
-                if (groups.size() == 0) {
+                if (Boolean.TRUE.equals(trace.hidden())) {
+                    context.out().println("groups for which you have no grant are hidden from you");
+                } else if (groups.size() == 0) {
                     context.out().println("no group consumes this topic");
                 }
             }

@@ -3,6 +3,7 @@ package io.ternmq.cli.security;
 import io.ternmq.admin.AccountView;
 import io.ternmq.admin.Grant;
 import io.ternmq.admin.Right;
+import io.ternmq.admin.Role;
 import io.ternmq.cli.command.CommandContext;
 import io.ternmq.cli.command.ServerOptions;
 import io.ternmq.cli.terminal.CommonOptions;
@@ -154,6 +155,11 @@ final class GrantCommands extends HelpOption {
                     common,
                     fields,
                     describe(after)
+                            + (after.role() == Role.APPLICATION
+                                    ? ""
+                                    : System.lineSeparator() + "the role "
+                                            + after.role().label()
+                                            + " reads everything; grants add to a role, and limit nothing")
                             + (removed.isEmpty()
                                     ? ""
                                     : System.lineSeparator() + "removed " + String.join(" ", removed)

@@ -157,7 +157,7 @@ final class ShardFixture implements AutoCloseable {
     }
 
     Answer<Long> purge(String topic) {
-        return tell(outcome -> Purge.of(topic, shard.queues(), outcome));
+        return tell(outcome -> Purge.within(topic, _ -> Long.MAX_VALUE, shard.queues(), outcome));
     }
 
     void delete(String topic) {

@@ -57,6 +57,9 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
     /** Maximum number of rules, of channels and of silences. */
     public static final int COUNT_MAX = LimitKind.ALERT_DEFINITIONS.max();
 
+    /** The firing alerts are stored as those of a channel with this name, which no real one can have. */
+    private static final String FIRING = "*";
+
     private static final int THREADS = 2;
     private static final int WAITING_MAX = 256;
     private static final long KEEP_THREADS_S = 30;
@@ -90,6 +93,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
 
     private final Map<String, AlertSilence> silences = new TreeMap<>();
     private final ShardReadings readings = new ShardReadings();
+    private volatile NotifiedAlerts storedFiring = NotifiedAlerts.EMPTY;
 
     /**
      * Loads the stored configuration. The caller must evaluate and notify every {@link #EVERY_MS}.
@@ -155,15 +159,22 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
         rules.clear();
         AlertRule.defaults().forEach(rule -> rules.put(rule.name(), rule));
         rules.putAll(store.all(AlertStore.RULE));
-        active.retainRules(rules.values().stream()
+        Set<String> enabled = rules.values().stream()
                 .filter(AlertRule::enabled)
                 .map(AlertRule::name)
-                .collect(Collectors.toSet()));
+                .collect(Collectors.toSet());
+        active.retainRules(enabled);
         silences.clear();
         silences.putAll(store.all(AlertStore.SILENCE));
         Map<String, StoredChannel> channels = store.all(AlertStore.CHANNEL);
         Stream.of(notifiers, sealed, loaded).forEach(byName -> byName.keySet().retainAll(channels.keySet()));
         Map<String, NotifiedAlerts> notified = hasHistory ? store.all(AlertStore.NOTIFIED) : Map.of();
+        if (withNotified) {
+            storedFiring = notified.getOrDefault(FIRING, NotifiedAlerts.EMPTY);
+            storedFiring.alerts().stream()
+                    .filter(entry -> enabled.contains(entry.rule()))
+                    .forEach(entry -> active.restore(entry.alert(), clock.time()));
+        }
         channels.forEach((name, stored) -> {
             if (!stored.equals(loaded.put(name, stored)) || withNotified) {
                 restore(stored, notified.getOrDefault(name, NotifiedAlerts.EMPTY));
@@ -206,10 +217,6 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
             notifier.report(noKey.detail());
             return noKey.detail();
         }
-    }
-
-    void setBaseline(String shard, Map<String, Long> deadLetters) {
-        evaluator.setBaseline(clock.time(), shard, deadLetters);
     }
 
     /** Evaluates all enabled rules. {@link #sendNotifications} reports the result. */
@@ -277,7 +284,28 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
     }
 
     /** Notifies the channels of what has changed. Of the servers that share a store, only one may call this. */
-    public synchronized void sendNotifications() {
+    public void sendNotifications() {
+        notifyChannels();
+        persistFiring();
+    }
+
+    /** Lets alerts survive a restart even if no channel was notified of them. */
+    private void persistFiring() {
+        NotifiedAlerts firing;
+        synchronized (this) {
+            firing = NotifiedAlerts.EMPTY.with(active.list(), List.of(), 0);
+        }
+        if (hasHistory && !firing.byKey().keySet().equals(storedFiring.byKey().keySet())) {
+            try {
+                store.put(AlertStore.NOTIFIED, FIRING, firing);
+                storedFiring = firing;
+            } catch (RejectedException | AdminException notStored) { // a full disk is a usual cause of an alert
+                LOG.debug("Failed to persist the firing alerts, will retry: {}", notStored.getMessage());
+            }
+        }
+    }
+
+    private synchronized void notifyChannels() {
         long nowMs = clock.time();
         List<Alert> firing = active.list();
         List<AlertSilence> currentSilences = List.copyOf(silences.values());
@@ -394,6 +422,7 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
             throw AdminException.invalid("watch: transaction-age (expected: another metric; Kafka's transactions need"
                     + " a server with its own log)");
         }
+        rule.requireEffect();
         synchronized (this) {
             checkLimit("rules", rules, rule.name());
             rule.channels().forEach(this::notifier);
@@ -555,6 +584,9 @@ public final class Alerts implements ShardAlerts, AutoCloseable {
         }
         List<String> expired;
         synchronized (this) {
+            if (rules.keySet().stream().noneMatch(name -> AlertRule.matches(rule, name))) {
+                throw AdminException.invalidValue("rule", rule, "the name of a rule, or a pattern that matches one");
+            }
             expired = silences.values().stream()
                     .filter(silence -> silence.untilMs() <= nowMs)
                     .map(AlertSilence::id)

@@ -31,6 +31,10 @@ final class ChannelChanges {
                 newSecret = existing.secret();
             }
         }
+        if (change.secret() == null && newSecret == null && existing != null && existing.secret() != null) {
+            throw AdminException.invalid("secret: missing (expected: the secret again, or an empty one to remove it,"
+                    + " because the address of channel " + channelName + " changes)");
+        }
         return new Channel(
                 channelName,
                 change.kind(),

@@ -27,8 +27,6 @@ public final class NodeAlerts {
     /** Evaluates the rules for all shards, for as long as this node leads the metadata shard. */
     public static void start(LocalShard metadata, NodeAdmin admin) {
         Alerts alerts = ALERTS.of(metadata);
-        // The first evaluation is delayed, and must not take the dead letters until then for old ones.
-        alerts.setBaseline(metadata.identity().brokerName(), ShardAlerts.deadLetterCounts(metadata));
         metadata.adminExecutor().schedulePeriodic(Alerts.EVERY_MS, _ -> {
             alerts.evaluate(admin.as(AdminCaller.OWNER));
             alerts.sendNotifications();

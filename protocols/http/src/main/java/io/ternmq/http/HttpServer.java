@@ -293,7 +293,7 @@ public final class HttpServer implements AutoCloseable {
                         PlanResource.operations(),
                         MemberResource.operations(),
                         DeadLetterResource.operations(),
-                        PendingMessageResource.operations())
+                        PendingMessageResource.operations(backend.clock()))
                 .flatMap(List::stream)
                 .forEach(operation -> all.add(operation.perShard()));
         Stream.of(

@@ -75,8 +75,8 @@ class DiscardedMessagesTest {
         scene.session(5, "worker").subscribed(TOPIC, 1).disconnect();
         publisher.store(QOS_1, TOPIC, "1").store(QOS_1, TOPIC, "2");
         awaitRouting();
-        scene.server.<Long>commit(
-                outcome -> Purge.of(TOPIC, scene.server.broker().shard().queues(), outcome));
+        scene.server.<Long>commit(outcome -> Purge.within(
+                TOPIC, _ -> Long.MAX_VALUE, scene.server.broker().shard().queues(), outcome));
         publisher.store(QOS_1, TOPIC, "arrives");
 
         assertThat(scene.session(5, "worker").take().payload()).isEqualTo("arrives");

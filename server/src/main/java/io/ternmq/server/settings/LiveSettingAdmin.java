@@ -27,15 +27,17 @@ public record LiveSettingAdmin(LiveSettings settings, SettingStore store) implem
         } catch (SettingException invalid) {
             throw AdminException.invalid(String.valueOf(invalid.getMessage()));
         }
+        SettingView before = applied(setting);
         store.put(LiveSettings.storedKey(setting), setting.type().portable(value.trim()));
-        return applied(setting);
+        return applied(setting).after(before);
     }
 
     @Override
     public SettingView reset(String key) {
         Setting<?> setting = requireLive(key);
+        SettingView before = applied(setting);
         store.delete(LiveSettings.storedKey(setting));
-        return applied(setting);
+        return applied(setting).after(before);
     }
 
     private SettingView applied(Setting<?> setting) {

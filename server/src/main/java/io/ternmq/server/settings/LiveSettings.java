@@ -203,6 +203,7 @@ public final class LiveSettings {
                 null,
                 value.source().equals(SettingAdmin.LIVE)
                         ? withoutChanges.rawValue(setting).text()
-                        : null);
+                        : null,
+                null);
     }
 }

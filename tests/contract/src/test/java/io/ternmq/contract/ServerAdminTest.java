@@ -461,6 +461,44 @@ class ServerAdminTest {
     }
 
     @OnEachEngine
+    void resolvedDeadLettersAreLeftOutOfPagesAndNotDiscardedAgain(Setup setup) {
+        open(setup, 1);
+        for (int i = 0; i < 7; i++) {
+            mq.send(Message.to(topic).body("m" + i));
+            receive(group).deadLetter();
+        }
+        eventually(() -> assertThat(admin.deadLetters().summaries()).contains(new Summary(group, 7, 7)));
+        List<String> ids = unresolvedIds(Page.Request.first(10)).items();
+        var discard = DeadLetterAdmin.Resolution.of(DeadLetterAdmin.Action.DISCARD, null);
+        List<String> twice = List.of(ids.get(1), ids.get(2), ids.get(1));
+
+        long job = admin.deadLetters()
+                .startResolve(
+                        group,
+                        discard,
+                        DeadLetterAdmin.Selection.ALL,
+                        List.of(),
+                        new DeadLetterAdmin.Redrive(twice, 100, null))
+                .id();
+
+        eventually(() ->
+                assertThat(admin.jobs().get(job)).extracting("done", "failed").containsExactly(2L, 1L));
+        assertThat(Page.all(page -> unresolvedIds(new Page.Request(page.after(), 2))))
+                .containsExactly(ids.get(0), ids.get(3), ids.get(4), ids.get(5), ids.get(6));
+        assertThat(admin.shards().stream()
+                        .map(shard -> admin.shard(shard).monitor().reading(Set.of(AlertMetric.DEAD_LETTERS)))
+                        .mapToLong(reading -> reading.recentDeadLetters().getOrDefault(group, 0L))
+                        .sum())
+                .isEqualTo(7);
+    }
+
+    private Page<String> unresolvedIds(Page.Request page) {
+        return admin.deadLetters()
+                .select(group, DeadLetterAdmin.Selection.ALL.left(), false, page, 0)
+                .map(letter -> letter.message().offsetId());
+    }
+
+    @OnEachEngine
     void aRedrivenRequestIsAnOrdinaryMessage(Setup setup) {
         open(setup, 1);
         var _ = mq.requestAsync(Message.to(topic).body("late"), Duration.ofMinutes(1));

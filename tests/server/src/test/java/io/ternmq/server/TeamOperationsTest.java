@@ -480,7 +480,7 @@ class TeamOperationsTest {
         } else if (type == String.class) {
             return switch (area) {
                 case "deadLetters" -> target.deadLetterId();
-                case "timers" -> operation.name().equals("timers.next") ? "" : target.timer();
+                case "timers" -> operation.name().matches("timers.(next|get)") ? "" : target.timer();
                 case "messages", "members" -> operation.name().equals("messages.tail") ? "" : target.messageId();
                 case "definitions" -> "x"; // an announcement returns the revision that it was given
                 default -> target.name();

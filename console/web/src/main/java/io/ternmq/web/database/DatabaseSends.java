@@ -103,7 +103,8 @@ final class DatabaseSends {
                                 receipt.offset(),
                                 receipt.recallHandle().orElse(null),
                                 null,
-                                alone != null && alone.join().isDuplicate()))
+                                alone != null && alone.join().isDuplicate(),
+                                null))
                         .toList()));
     }
 

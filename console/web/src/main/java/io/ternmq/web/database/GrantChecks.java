@@ -99,8 +99,12 @@ final class GrantChecks {
         switch (call.operation().name()) {
             case "monitor.health", "monitor.problems" -> {} // AdminGuard hides what the caller may not see
             case "topics.list", "groups.list", "groups.use", "deadLetters.summaries" -> principal.requireList();
-            case "topics.get", "topics.countOlder", "topics.partitions", "topics.partitionMap", "topics.settings" ->
-                principal.requireViewTopic(name(call));
+            case "topics.get",
+                    "topics.countGaps",
+                    "topics.countOlder",
+                    "topics.partitions",
+                    "topics.partitionMap",
+                    "topics.settings" -> principal.requireViewTopic(name(call));
             case "groups.get", "groups.owed", "groups.lanes", "groups.settings", "members.ofGroup" ->
                 principal.requireViewGroup(name(call));
             case "topics.purge", "topics.purgeWithin", "topics.purgeBefore", "topics.purgePartitions" ->

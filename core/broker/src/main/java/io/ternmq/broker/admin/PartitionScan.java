@@ -167,6 +167,11 @@ final class PartitionScan implements MergedScan.Source<MessageView> {
         return query.newestFirst() ? next.offset() + 1 : next.offset();
     }
 
+    @Override
+    public long remaining() {
+        return query.newestFirst() ? position() - begin : end - position();
+    }
+
     private void stepForward() {
         int count = (int) Math.min(STEP_COUNT, end - at);
         ReadResult result =

@@ -3,6 +3,7 @@ package io.ternmq.broker.admin;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.TimerAdmin;
+import io.ternmq.admin.common.SearchRules;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.TagFilter;
@@ -13,6 +14,7 @@ import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.RecordSink;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
+import io.ternmq.protocol.upgrade.Feature;
 import io.ternmq.shard.command.StateCommands;
 import io.ternmq.shard.timer.NextTimers;
 import io.ternmq.shard.timer.PendingTimers;
@@ -59,10 +61,18 @@ public final class TimedMessages implements TimerAdmin {
         NextTimers.Found found = find(topic, id, countMax);
         return new Listing(
                 found.timers().stream()
-                        .map(this::view)
+                        .map(timer -> view(timer, BODY_BYTES_MAX))
                         .flatMap(Optional::stream)
                         .toList(),
                 found.complete());
+    }
+
+    @Override
+    public TimedMessage get(String topic, String id) {
+        return find(topic, id, 1).timers().stream()
+                .findFirst()
+                .flatMap(timer -> view(timer, Integer.MAX_VALUE))
+                .orElseThrow(() -> SearchRules.unknownMessage(topic, id));
     }
 
     /**
@@ -84,8 +94,8 @@ public final class TimedMessages implements TimerAdmin {
     }
 
     /** Returns empty if the message was delivered in the meantime. */
-    private Optional<TimedMessage> view(NextTimers.PendingTimer timer) {
-        return Optional.ofNullable(messages.at(position(timer), BODY_BYTES_MAX))
+    private Optional<TimedMessage> view(NextTimers.PendingTimer timer, int bodyBytesMax) {
+        return Optional.ofNullable(messages.at(position(timer), bodyBytesMax))
                 .map(message -> new TimedMessage(
                         timer.isTimer() ? new RecallHandle(shard.brokerName(), timer.key()).encode() : "",
                         timer.key().topic(),
@@ -193,10 +203,7 @@ public final class TimedMessages implements TimerAdmin {
                     copy[0] = ResendRequest.of(record, key.topic())
                             .toQueueOf(record)
                             .withExpiryOf(record)
-                            .with(
-                                    null,
-                                    // marks the copy as an intentional duplicate
-                                    Map.of(PropertyNames.REDRIVEN_FROM, timer.offsetId()));
+                            .with(null, Map.of(duplicateMark(), timer.offsetId()));
                     for (String kept : List.of(PropertyNames.JOB_KEY, PropertyNames.PAYER)) {
                         copy[0].properties().compute(kept, (name, absent) -> record.property(name));
                     }
@@ -206,6 +213,13 @@ public final class TimedMessages implements TimerAdmin {
             }
         }
         return copy[0];
+    }
+
+    /** Returns the property that keeps a rescheduled copy from being deduplicated. */
+    private String duplicateMark() {
+        return shard.catalog().featureLevel().has(Feature.RESCHEDULE_MARK)
+                ? PropertyNames.RESCHEDULED
+                : PropertyNames.REDRIVEN_FROM;
     }
 
     private static TimerKey key(String handle) {

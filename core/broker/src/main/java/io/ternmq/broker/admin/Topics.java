@@ -11,6 +11,7 @@ import io.ternmq.admin.common.BoundedDeletion;
 import io.ternmq.broker.core.StoreTimes;
 import io.ternmq.broker.traffic.Meter;
 import io.ternmq.broker.traffic.Traffic;
+import io.ternmq.log.index.Holes;
 import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.attribute.CleanupPolicy;
 import io.ternmq.protocol.attribute.MessageType;
@@ -57,6 +58,9 @@ public final class Topics implements TopicAdmin {
 
     /** A quota must not overlook rare large messages, so each of its samples has this many offsets instead of one. */
     private static final int QUOTA_SAMPLE_OFFSETS = 512;
+
+    /** A purge reads this much of the index to tell messages from gaps. Further offsets count as messages. */
+    private static final long GAP_SEARCH_OFFSETS_MAX = 10_000_000;
 
     /** How often a bounded deletion counts again, because messages with a delay level have arrived since its count. */
     private static final int COUNTS_MAX = 100;
@@ -427,18 +431,50 @@ public final class Topics implements TopicAdmin {
 
     @Override
     public long purge(String name) {
-        String known = shard.topic(name).name();
-        return shard.deleteInTopic(known, outcome -> Purge.of(known, shard.queues(), outcome));
+        return purge(shard.topic(name), _ -> Long.MAX_VALUE);
     }
 
     @Override
     public long purgeWithin(String name, List<NumberedOffset> ends) {
-        String known = shard.topic(name).name();
+        Topic topic = shard.topic(name);
+        return purge(topic, byQueueId(topic, ends));
+    }
+
+    private long purge(Topic topic, IntToLongFunction end) {
+        long gaps = countGaps(topic, end);
+        long offsets =
+                shard.deleteInTopic(topic.name(), outcome -> Purge.within(topic.name(), end, shard.queues(), outcome));
+        return Math.max(0, offsets - gaps);
+    }
+
+    private IntToLongFunction byQueueId(Topic topic, List<NumberedOffset> ends) {
         Map<Integer, Long> byNumber = NumberedOffset.byPartition(ends);
-        PartitionMap map = shard.broker().partitionMap(known);
+        PartitionMap map = shard.broker().partitionMap(topic.name());
         int number = shard.broker().shardNumber();
-        IntToLongFunction end = queueId -> byNumber.getOrDefault(map.partition(number, queueId), 0L);
-        return shard.deleteInTopic(known, outcome -> Purge.within(known, end, shard.queues(), outcome));
+        return queueId -> byNumber.getOrDefault(map.partition(number, queueId), 0L);
+    }
+
+    @Override
+    public long countGaps(String name, List<NumberedOffset> ends) {
+        Topic topic = shard.topic(name);
+        return countGaps(topic, byQueueId(topic, ends));
+    }
+
+    private long countGaps(Topic topic, IntToLongFunction end) {
+        QueueIndex queues = shard.queues();
+        long gaps = 0;
+        for (int queueId = 0; queueId < topic.queueCount(); queueId++) {
+            int queueNo = topic.queueNo(queueId);
+            long from = queues.minOffset(queueNo);
+            long to = Math.min(end.applyAsLong(queueId), from + GAP_SEARCH_OFFSETS_MAX / topic.queueCount());
+            gaps += Holes.count(queues, queueNo, from, to);
+        }
+        return gaps;
+    }
+
+    /** Returns the number of retained messages that were stored within this many milliseconds. */
+    public long countNewer(Topic topic, long ageMs) {
+        return Math.max(0, shard.messageCount(topic) - countOlder(topic.name(), ageMs));
     }
 
     @Override

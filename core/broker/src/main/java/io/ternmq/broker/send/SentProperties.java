@@ -137,7 +137,7 @@ final class SentProperties {
         return regional;
     }
 
-    /** Returns whether this is a redriven message, which is stored again under the same id on purpose. */
+    /** Returns whether this is a redriven or rescheduled message, which is stored again under the same id on purpose. */
     boolean isRedriven() {
         return redriven;
     }
@@ -223,7 +223,7 @@ final class SentProperties {
             lite = true;
         } else if (scanner.nameIs(PropertyNames.EXPIRES_AT_MS)) {
             expiring = true;
-        } else if (scanner.nameIs(PropertyNames.REDRIVEN_FROM)) {
+        } else if (scanner.nameIs(PropertyNames.REDRIVEN_FROM) || scanner.nameIs(PropertyNames.RESCHEDULED)) {
             redriven = true;
         } else if (scanner.nameIs(PropertyNames.PAYER)) {
             namingPayer = true;

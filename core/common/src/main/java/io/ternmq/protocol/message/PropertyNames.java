@@ -67,6 +67,9 @@ public final class PropertyNames {
      */
     public static final String REDRIVEN_FROM = "REDRIVEN_FROM";
 
+    /** Marks a delayed message that was rescheduled, and so was stored a second time under its id on purpose. */
+    public static final String RESCHEDULED = "__TERN_RESCHEDULED";
+
     /** Set by {@code tern copy}: the message's origin. Kafka's consumers do not see it. */
     public static final String COPIED_FROM = "COPIED_FROM";
 

@@ -37,18 +37,26 @@ public final class ResentProperties {
             PropertyNames.TIMER_OUT_MS,
             PropertyNames.TRANSACTION_PREPARED,
             PropertyNames.PAYER,
-            // these properties mark a request-reply call; a consumer would drop the copy because the caller no longer
-            // waits
-            PropertyNames.CORRELATION_ID,
-            PropertyNames.REPLY_TO_CLIENT,
-            PropertyNames.TTL);
+            PropertyNames.RESCHEDULED);
+
+    /** With these, a consumer would drop the copy of a request, because its caller no longer waits. */
+    private static final Set<String> OF_REQUEST =
+            Set.of(PropertyNames.CORRELATION_ID, PropertyNames.REPLY_TO_CLIENT, PropertyNames.TTL);
 
     private ResentProperties() {}
+
+    /** Returns whether no resent message keeps this property. */
+    public static boolean isRemoved(String name) {
+        return REMOVED.contains(name);
+    }
 
     /** Returns a mutable copy of the properties that are kept. */
     public static Map<String, String> kept(Map<String, String> stored) {
         Map<String, String> kept = new LinkedHashMap<>(stored);
         kept.keySet().removeAll(REMOVED);
+        if (ReservedProperties.isRequest(stored)) {
+            kept.keySet().removeAll(OF_REQUEST);
+        }
         return kept;
     }
 

@@ -2,6 +2,8 @@ package io.ternmq.protocol.message;
 
 import static io.ternmq.protocol.message.PropertyNames.*;
 
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** The property names reserved for brokers and clients. Applications can neither set nor see them. */
@@ -22,6 +24,7 @@ public final class ReservedProperties {
             PropertyNames.NULL_BODY,
             PropertyNames.EMPTY_BODY,
             PropertyNames.ORDERED_BY_KEY,
+            PropertyNames.RESCHEDULED,
             TRACE_CONTEXT,
             BORN_HOST,
             "BUYER_ID",
@@ -42,7 +45,6 @@ public final class ReservedProperties {
             CHECK_IMMUNITY_SECONDS,
             PRODUCER_GROUP,
             ORIGIN_MESSAGE_ID,
-            "ORIGIN_GROUP",
             PropertyNames.RETRY_GROUP,
             PropertyNames.JOB_KEY,
             PropertyNames.PAYER,
@@ -72,33 +74,60 @@ public final class ReservedProperties {
             "TIMER_DELAY_LEVEL",
             FIRST_POP_TIME,
             REPLY_TO_CLIENT,
-            MESSAGE_TYPE,
             PUSH_REPLY_TIME,
             POP_CHECK,
             "POP_CK_OFFSET",
             PREPARED_BY,
-            CORRELATION_ID,
-            TTL,
             REPLY_ARRIVED,
             "MIN_OFFSET",
             "MAX_OFFSET",
-            "TRANSFER_FLAG",
-            "CORRECTION_FLAG",
-            "MQ2_FLAG",
             "CONSUME_START_TIME",
-            "DUP_INFO",
-            "INSTANCE_ID",
-            "PROPERTY_FORWARD_QUEUE_ID",
-            "REDIRECT",
-            "E_T",
             LITE_TOPIC,
             "BORN_TIMESTAMP",
             "__CRC32#");
 
+    /** RocketMQ reserves these, but TernMQ sets them at most for a request or its reply. */
+    private static final Set<String> PASSED_ON = Set.of(
+            CORRELATION_ID,
+            MESSAGE_TYPE,
+            TTL,
+            "ORIGIN_GROUP",
+            "TRANSFER_FLAG",
+            "CORRECTION_FLAG",
+            "MQ2_FLAG",
+            "DUP_INFO",
+            "INSTANCE_ID",
+            "PROPERTY_FORWARD_QUEUE_ID",
+            "REDIRECT",
+            "E_T");
+
+    /** The queue adds these, and applications may read them. */
+    private static final Set<String> ADDED = Set.of(
+            PropertyNames.FAILURE, PropertyNames.FAILURE_MS, PropertyNames.REDRIVEN_FROM, PropertyNames.COPIED_FROM);
+
     private ReservedProperties() {}
 
+    /** Returns the names of those properties of a stored message that are not its sender's own data. */
+    public static List<String> systemNames(Map<String, String> stored) {
+        boolean isRequest = isRequest(stored);
+        return stored.keySet().stream()
+                .filter(name -> PASSED_ON.contains(name) ? isRequest : contains(name) || ADDED.contains(name))
+                .toList();
+    }
+
+    /** An embedded queue's request names no client, and its correlation id is made of its message id. */
+    static boolean isRequest(Map<String, String> stored) {
+        String correlation = stored.getOrDefault(CORRELATION_ID, "");
+        String id = stored.get(UNIQUE_KEY);
+        return stored.containsKey(REPLY_TO_CLIENT)
+                || (id != null && (correlation.equals(id) || correlation.startsWith(id + '#')));
+    }
+
     public static boolean contains(String name) {
-        return DELIVERY.contains(name) || CONTENT.contains(name) || name.startsWith(TRANSIENT_PREFIX);
+        return DELIVERY.contains(name)
+                || CONTENT.contains(name)
+                || PASSED_ON.contains(name)
+                || name.startsWith(TRANSIENT_PREFIX);
     }
 
     /** Returns whether this is a reserved property that belongs to the message, rather than to one send or delivery. */

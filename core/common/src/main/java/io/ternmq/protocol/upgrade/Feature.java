@@ -33,6 +33,8 @@ public enum Feature {
     RESOLVED_PAGES(FeatureLevel.V0_6),
     /** Each shard stores since when a group has been unused. An earlier version would not notice its next use. */
     UNUSED_GROUPS(FeatureLevel.V0_7),
+    /** A rescheduled message has a mark of its own. An earlier version would drop it as a duplicate. */
+    RESCHEDULE_MARK(FeatureLevel.V0_7),
     /** Topics, groups and other definitions have owners, and applications announce what they declare. */
     DEFINITION_OWNERS(FeatureLevel.V0_7),
     /** A group can be declared for topics. */

@@ -6,6 +6,7 @@ public final class Holes {
     private static final int COST_MAX = 1 << 22;
 
     private static final int COPY_COST = 32;
+    private static final int BATCH_COUNT = 1_024;
 
     private Holes() {}
 
@@ -38,6 +39,24 @@ public final class Holes {
             }
         }
         return low - 1;
+    }
+
+    /** Counts the retained offsets of a range that have no readable message. Reads all their entries. */
+    public static long count(QueueIndex queues, int queueNo, long from, long to) {
+        long begin = Math.max(from, queues.minOffset(queueNo));
+        long end = Math.min(to, queues.maxOffset(queueNo));
+        if (begin >= end) {
+            return 0;
+        }
+        IndexEntries entries = new IndexEntries(BATCH_COUNT);
+        long holes = end - begin;
+        for (long offset = begin; offset < end && queues.copy(queueNo, offset, BATCH_COUNT, entries) > 0; ) {
+            for (int i = 0; i < entries.count() && entries.offset(i) < end; i++) {
+                holes -= entries.isHole(i) ? 0 : 1;
+            }
+            offset = entries.firstOffset() + entries.count();
+        }
+        return holes;
     }
 
     /**

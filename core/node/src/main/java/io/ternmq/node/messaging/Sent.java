@@ -1,8 +1,10 @@
 package io.ternmq.node.messaging;
 
 import io.ternmq.admin.WireName;
+import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.naming.Names;
 import io.ternmq.protocol.send.JobOutcome;
 import io.ternmq.protocol.send.OtherBroker;
 import io.ternmq.protocol.send.StoredMessages;
@@ -34,6 +36,7 @@ public record Sent(
     /**
      * @param recallHandle recalls a timed message; null for other messages
      * @param otherBroker the shard that has the message, if it is a duplicate of one in another shard
+     * @param queueIdWhenDue null unless the message has a delay level, and so its queue and offset are that level's
      */
     public record Receipt(
             String id,
@@ -41,10 +44,11 @@ public record Sent(
             long offset,
             @Nullable String recallHandle,
             @Nullable String otherBroker,
-            boolean isDuplicate) {
+            boolean isDuplicate,
+            @Nullable Integer queueIdWhenDue) {
 
         public Receipt(String id, int queueId, long offset, @Nullable String recallHandle) {
-            this(id, queueId, offset, recallHandle, null, false);
+            this(id, queueId, offset, recallHandle, null, false, null);
         }
     }
 
@@ -70,8 +74,18 @@ public record Sent(
                     stored.offset(i),
                     recallHandle,
                     other == null ? null : other.name(),
-                    stored.isDuplicate(i)));
+                    stored.isDuplicate(i),
+                    queueIdWhenDue(record)));
         }
         return new Sent(broker, receipts);
+    }
+
+    private static @Nullable Integer queueIdWhenDue(MessageRecord record) {
+        // The length spares most sends the decoding of the name.
+        if (record.topicLength() != Names.SCHEDULE_TOPIC.length()
+                || !record.topic().equals(Names.SCHEDULE_TOPIC)) {
+            return null;
+        }
+        return (int) MessageProperties.number(record.property(PropertyNames.REAL_QUEUE_ID), 0);
     }
 }

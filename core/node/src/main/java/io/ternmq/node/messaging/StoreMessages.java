@@ -56,7 +56,8 @@ public record StoreMessages(Send send, boolean mayCreate, int routeSize) impleme
         }
         return send.messages().stream()
                 .allMatch(message -> message.properties().containsKey(PropertyNames.UNIQUE_KEY)
-                        && !message.properties().containsKey(PropertyNames.REDRIVEN_FROM));
+                        && !message.properties().containsKey(PropertyNames.REDRIVEN_FROM)
+                        && !message.properties().containsKey(PropertyNames.RESCHEDULED));
     }
 
     private final class Cursor implements MessageSource {

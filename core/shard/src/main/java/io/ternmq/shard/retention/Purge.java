@@ -23,12 +23,10 @@ import java.util.function.IntToLongFunction;
 public final class Purge {
     private Purge() {}
 
-    /** Returns the command, whose result is the number of deleted offsets. Thread-safe. */
-    public static Command of(String topic, QueueIndex queues, Outcome<Long> outcome) {
-        return within(topic, queueId -> Long.MAX_VALUE, queues, outcome);
-    }
-
-    /** Like {@link #of}, for only the messages before an offset of each queue. */
+    /**
+     * Returns a command that deletes each queue's messages before an offset, which may be beyond its end. Its result is
+     * the number of deleted offsets. Thread-safe.
+     */
     public static Command within(String topic, IntToLongFunction ends, QueueIndex queues, Outcome<Long> outcome) {
         return StateCommand.write(outcome, decision -> decide(topic, ends, queues, decision));
     }

@@ -117,7 +117,7 @@ final class DatabaseDeadLetterAdmin extends DeadLetterRules<TopicState> {
                         page.after(),
                         page.limit())
                 .page(page.limit());
-        return new Page<>(letters(found.items(), query.bodyBytesMax()), found.next());
+        return found.withItems(letters(found.items(), query.bodyBytesMax()));
     }
 
     @Override

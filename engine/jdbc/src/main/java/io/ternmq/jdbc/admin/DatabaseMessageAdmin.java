@@ -23,7 +23,7 @@ record DatabaseMessageAdmin(AdminContext context, Resender resender) implements 
     public Page<MessageView> browse(MessageQuery query, Page.Request page) {
         Page<LogEntry> found = LogScan.of(context.rows(), ranges(query), query, page.after(), page.limit())
                 .page(page.limit());
-        return new Page<>(context.rows().views(found.items(), query.bodyBytesMax()), found.next());
+        return found.withItems(context.rows().views(found.items(), query.bodyBytesMax()));
     }
 
     @Override

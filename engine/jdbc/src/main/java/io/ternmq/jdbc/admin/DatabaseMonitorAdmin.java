@@ -263,13 +263,29 @@ final class DatabaseMonitorAdmin implements MonitorAdmin {
             var down = new Reading.State(Long.MAX_VALUE, String.join("; ", health.reasons()));
             return new Reading(JdbcTopics.BROKER, null, Map.of(), Map.of(), HEALTHY, down);
         }
+        List<TopicState> letters = context.catalog().deadLetterTopics();
         return new Reading(
                 JdbcTopics.BROKER,
                 Collections.disjoint(metrics, LAGS) ? Map.of() : lagsByGroup(),
-                deadLetters(context.catalog().deadLetterTopics(), TopicState::total),
+                deadLetters(letters, TopicState::total),
                 metrics.contains(AlertMetric.RATE_DROP) ? sent() : Map.of(),
                 HEALTHY,
-                HEALTHY);
+                HEALTHY,
+                metrics.contains(AlertMetric.DEAD_LETTERS) ? recentDeadLetters(letters) : null);
+    }
+
+    private Map<String, Long> recentDeadLetters(List<TopicState> topics) {
+        Map<Integer, Long> firsts = context.rows()
+                .offsetsAt(
+                        topics.stream()
+                                .flatMap(topic -> topic.partitions().stream())
+                                .toList(),
+                        context.nowMs() - Reading.DEAD_LETTER_WINDOW_MS);
+        return deadLetters(
+                topics,
+                topic -> topic.partitions().stream()
+                        .mapToLong(range -> range.end() - firsts.getOrDefault(range.id(), range.end()))
+                        .sum());
     }
 
     private Map<String, Reading.Sent> sent() {

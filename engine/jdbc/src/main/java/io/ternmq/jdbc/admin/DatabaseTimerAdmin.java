@@ -6,6 +6,7 @@ import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Page;
 import io.ternmq.admin.TimerAdmin;
 import io.ternmq.admin.common.PageSize;
+import io.ternmq.admin.common.SearchRules;
 import io.ternmq.jdbc.admin.WaitingRows.Waiting;
 import io.ternmq.jdbc.send.JdbcRecallHandle;
 import io.ternmq.protocol.limit.DutyCycle;
@@ -56,6 +57,15 @@ final class DatabaseTimerAdmin implements TimerAdmin {
         }
         WaitingRows.Delayed next = rows.delayed(topic, id, countMax);
         return new Listing(next.rows().stream().map(DatabaseTimerAdmin::view).toList(), next.isComplete());
+    }
+
+    @Override
+    public TimedMessage get(String topic, String id) {
+        return rows.delayed(topic, id, 1).rows().stream()
+                .findFirst()
+                .flatMap(rows::whole)
+                .map(DatabaseTimerAdmin::view)
+                .orElseThrow(() -> SearchRules.unknownMessage(topic, id));
     }
 
     @Override

@@ -372,6 +372,13 @@ record DatabaseTopicAdmin(AdminContext context) implements TopicAdmin {
         return context.purge(purgeable(name), number -> byNumber.getOrDefault(number, 0L));
     }
 
+    /** A database has neither markers nor compaction. */
+    @Override
+    public long countGaps(String name, List<NumberedOffset> ends) {
+        var _ = context.catalog().topic(name); // rejects an unknown topic
+        return 0;
+    }
+
     @Override
     public long countOlder(String name, long ageMs) {
         List<LogRange> ranges = context.catalog().topic(name).partitions();

@@ -100,6 +100,11 @@ final class LogScan {
             return query.newestFirst() ? high : low;
         }
 
+        @Override
+        public long remaining() {
+            return high - low;
+        }
+
         private void fetch() {
             long from =
                     query.newestFirst() ? Math.max(Math.max(low, high - fetchCount), range.tableBegin(high - 1)) : low;

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -148,6 +149,11 @@ record WaitingRows(AdminContext context) {
                                         + " ORDER BY w.seq",
                                 WaitingRows::waiting,
                                 values);
+    }
+
+    /** Returns the row with its whole body; empty if it no longer waits. */
+    Optional<Waiting> whole(Waiting row) {
+        return load(List.of(row.seq()), "", Integer.MAX_VALUE).stream().findFirst();
     }
 
     private static Waiting waiting(ResultSet row) throws SQLException {

@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * thread at a time.
  */
 public final class RuleEvaluator {
-    private static final long DEAD_LETTER_WINDOW_MS = TimeUnit.MINUTES.toMillis(15);
     /**
      * A group without consumers counts as abandoned if its backlog is older than this. An abandoned group raises no
      * new alert, but its existing alerts keep firing.
@@ -55,20 +54,13 @@ public final class RuleEvaluator {
     /** The cumulative dead-letter counts at one time, by shard and group. */
     private record DeadLetterCounts(long timeMs, Map<String, Map<String, Long>> byShard) {}
 
-    /** Records the dead letters that a shard has before its first sample. Has no effect after that sample. */
-    public void setBaseline(long nowMs, String shard, Map<String, Long> counts) {
-        if (deadLetters.isEmpty()) {
-            deadLetters.add(new DeadLetterCounts(nowMs, Map.of(shard, counts)));
-        }
-    }
-
     /** Replaces the samples for a new evaluation round. */
     public void update(long nowMs, List<Reading> newReadings) {
         readings = List.copyOf(newReadings);
         lags = sum(readings);
         deadLetters.addLast(new DeadLetterCounts(
                 nowMs, readings.stream().collect(Collectors.toMap(Reading::shard, Reading::deadLetters))));
-        while (deadLetters.size() > 1 && deadLetters.getFirst().timeMs < nowMs - DEAD_LETTER_WINDOW_MS) {
+        while (deadLetters.size() > 1 && deadLetters.getFirst().timeMs < nowMs - Reading.DEAD_LETTER_WINDOW_MS) {
             deadLetters.removeFirst();
         }
     }
@@ -232,16 +224,21 @@ public final class RuleEvaluator {
                 + formatDuration(lag.waitingMs()) + " in " + lag.topic();
     }
 
-    /** Dead letters that existed at a shard's first sample do not count as new. */
+    /** The samples miss the dead letters from before a restart, and the store times miss those that were deleted. */
     private List<RuleViolation> newDeadLetters(AlertRule rule) {
         Map<String, Long> added = new HashMap<>();
-        deadLetters.getLast().byShard.forEach((shard, counts) -> {
+        readings.forEach(reading -> {
+            Map<String, Long> counts = reading.deadLetters();
+            Map<String, Long> recent = Objects.requireNonNullElse(reading.recentDeadLetters(), Map.of());
             Map<String, Long> before = deadLetters.stream()
-                    .map(snapshot -> snapshot.byShard.get(shard))
+                    .map(snapshot -> snapshot.byShard.get(reading.shard()))
                     .filter(known -> known != null)
                     .findFirst()
                     .orElse(counts);
-            counts.forEach((group, count) -> added.merge(group, count - before.getOrDefault(group, 0L), Long::sum));
+            counts.forEach((group, count) -> added.merge(
+                    group,
+                    Math.max(count - before.getOrDefault(group, 0L), recent.getOrDefault(group, 0L)),
+                    Long::sum));
         });
         List<RuleViolation> found = new ArrayList<>();
         added.forEach((group, count) -> {

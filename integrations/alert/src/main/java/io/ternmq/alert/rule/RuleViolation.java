@@ -1,5 +1,7 @@
 package io.ternmq.alert.rule;
 
+import io.ternmq.admin.AlertRule;
+
 /**
  * A current violation of a rule.
  *
@@ -7,5 +9,5 @@ package io.ternmq.alert.rule;
  * @param canStartAlert false if this violation may only keep an existing alert firing, as for an abandoned group
  */
 public record RuleViolation(String subject, long value, String text, boolean canStartAlert) {
-    public static final String SERVER = "server";
+    public static final String SERVER = AlertRule.SERVER;
 }

@@ -71,12 +71,18 @@ class RuleEvaluatorTest {
     }
 
     @Test
-    void deadLettersBetweenTheStartAndTheFirstSampleAreNew() {
-        ruleEvaluator.setBaseline(0, "a", Map.of("billing", 5L));
-        ruleEvaluator.update(500, List.of(buried("a", 7), buried("b", 70)));
+    void deadLettersFromBeforeARestartAreNewUntilTheirStoreTimesSayOtherwise() {
+        ruleEvaluator.update(0, List.of(withRecent(7, 2), buried("b", 70)));
         assertThat(ruleEvaluator.evaluate(rule(AlertMetric.DEAD_LETTERS, 0)))
                 .extracting(RuleViolation::value)
                 .containsExactly(2L);
+
+        ruleEvaluator.update(1, List.of(withRecent(7, 0), buried("b", 70)));
+        assertThat(ruleEvaluator.evaluate(rule(AlertMetric.DEAD_LETTERS, 0))).isEmpty();
+    }
+
+    private static Reading withRecent(long count, long recent) {
+        return new Reading("a", Map.of(), Map.of("billing", count), Map.of(), WELL, WELL, Map.of("billing", recent));
     }
 
     @Test

@@ -46,6 +46,8 @@ public final class DeadLetterResource {
             "error",
             "Only dead letters whose last error contains this text, in which * stands for any text. If it is empty, only"
                     + " those without an error.");
+    private static final Parameter<String> EXACT_ERROR = Parameter.text(
+            "exact-error", "Only the dead letters that /dead-letters/plan counts under this error; in place of error.");
     private static final Parameter<String> TOPIC =
             Parameter.filter("topic", "Only dead letters from this original topic.");
     private static final Parameter<Instant> FROM =
@@ -53,7 +55,7 @@ public final class DeadLetterResource {
     private static final Parameter<Instant> TO = Parameter.time("to", "Only those dead-lettered before this time.");
     private static final Parameter<String> KEY = Parameter.filter("key", "Only messages that have this key.");
     private static final Parameter<?>[] FILTER = {
-        ERROR, TOPIC, FROM, TO, KEY, TAG, SQL, TEXT, MessageResource.ORDERING_KEY
+        ERROR, EXACT_ERROR, TOPIC, FROM, TO, KEY, TAG, SQL, TEXT, MessageResource.ORDERING_KEY
     };
     private static final Parameter<Boolean> LEFT = Parameter.flag("left", "Only dead letters that are unresolved.");
     private static final Parameter<String> PLAN = Parameter.filter(
@@ -219,8 +221,12 @@ public final class DeadLetterResource {
 
     private static DeadLetterAdmin.Selection selection(HttpCall call) {
         String topic = call.get(TOPIC);
+        String exactError = call.get(EXACT_ERROR);
+        if (exactError != null && call.has(ERROR)) {
+            throw AdminException.invalid("error: " + call.get(ERROR) + " (expected: none, as exact-error is given)");
+        }
         return new DeadLetterAdmin.Selection(
-                call.get(ERROR),
+                exactError == null ? call.get(ERROR) : DeadLetterAdmin.Selection.exactly(exactError),
                 topic == null ? null : List.of(topic),
                 call.get(FROM),
                 call.get(TO),

@@ -42,16 +42,14 @@ final class FieldSearch {
 
     /**
      * @param source returns whole bodies
-     * @param isNarrowed whether the source returns few messages that do not match, so that one page of it is enough
      * @throws AdminException if the registry is unavailable, because the result would lack matches
      */
-    SearchPage<MessageView> find(
-            Function<Page.Request, Page<MessageView>> source, boolean isNarrowed, Page.Request request) {
+    SearchPage<MessageView> find(Function<Page.Request, Page<MessageView>> source, Page.Request request) {
         List<MessageView> found = new ArrayList<>();
         String cursor = request.after();
-        for (int pages = 0; cursor != null && pages < (isNarrowed ? 1 : SCANNED_PAGES_MAX); pages++) {
-            Page<MessageView> page =
-                    source.apply(new Page.Request(cursor, isNarrowed ? request.limit() : Page.LIMIT_MAX));
+        Long unexamined = null;
+        for (int pages = 0; cursor != null && pages < SCANNED_PAGES_MAX; pages++) {
+            Page<MessageView> page = source.apply(new Page.Request(cursor, Page.LIMIT_MAX));
             Set<String> matches = new HashSet<>();
             int examined = examine(page.items(), request.limit() - found.size(), matches);
             if (examined == 0 && pending != null) {
@@ -65,12 +63,15 @@ final class FieldSearch {
             page.items().stream()
                     .filter(message -> matches.contains(message.offsetId()))
                     .forEach(found::add);
+            boolean isAtEnd = cursor.equals(page.next()); // a tail always has a next page
             cursor = page.next();
-            if (!found.isEmpty() || pending != null || cost >= COST_MAX) { // more pages could hold too much memory
+            unexamined = page.unexamined();
+            // After a match, more pages could hold too much memory.
+            if (isAtEnd || !found.isEmpty() || pending != null || cost >= COST_MAX) {
                 break;
             }
         }
-        return SearchPage.of(new Page<>(found, cursor), request, true, undecoded);
+        return SearchPage.of(new Page<>(found, cursor, unexamined), request, true, undecoded);
     }
 
     /** Adds the offset ids of the matches, and returns how many messages were examined. */

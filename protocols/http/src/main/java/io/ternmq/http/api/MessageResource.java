@@ -50,6 +50,8 @@ public final class MessageResource {
     private static final Parameter<String> KEY = Parameter.filter(
             "key",
             "Only messages that have this key. Without other filters, order and cursor, the key index gives the newest ones as a single page.");
+    private static final Parameter<String> ID = Parameter.filter(
+            "id", "Only the message with this message id or offset id; in place of all other filters.");
     private static final Parameter<byte[]> BINARY_KEY =
             Parameter.bytes("binary-key", "Like key, for a key of any bytes.");
     static final Parameter<String> ORDERING_KEY =
@@ -112,7 +114,8 @@ public final class MessageResource {
                                 KEY_FIELD,
                                 HttpCall.CURSOR,
                                 HttpCall.LIMIT,
-                                ORDERING_KEY)
+                                ORDERING_KEY,
+                                ID)
                         .requires(RequiredRole.LOGIN)
                         .responds(
                                 ResponseSchema.search(MessageJson.class),
@@ -152,12 +155,32 @@ public final class MessageResource {
         int bodyMax = call.get(BODY_MAX, BODY_BYTES_MAX);
         int readMax = decoding.bytesToRead(bodyMax);
         String key = key(call);
-        SearchPage<MessageView> found = key != null && SCANNING.stream().noneMatch(call::has)
-                ? SearchPage.of(FirstItems.ofMessages(
-                        page.limit(), count -> admin.messages().byKey(call.path("topic"), key, count, readMax)))
-                : pages(call, readMax).read(admin, decoding, page);
+        SearchPage<MessageView> found;
+        if (call.has(ID)) {
+            found = SearchPage.of(new FirstItems<>(byId(call, admin), false));
+        } else if (key != null && SCANNING.stream().noneMatch(call::has)) {
+            found = SearchPage.of(FirstItems.ofMessages(
+                    page.limit(), count -> admin.messages().byKey(call.path("topic"), key, count, readMax)));
+        } else {
+            found = pages(call, readMax).read(admin, decoding, page);
+        }
         BodyText.Encoding encoding = call.get(ENCODING);
         return found.map(message -> decoding.json(message, encoding, bodyMax));
+    }
+
+    private static List<MessageView> byId(HttpCall call, AdminAreas admin) {
+        String id = call.require(ID);
+        if (key(call) != null || SCANNING.stream().anyMatch(call::has)) {
+            throw AdminException.invalid("id: " + id + " (expected: none, as another filter or an order is given)");
+        }
+        try {
+            return List.of(admin.messages().get(call.path("topic"), id));
+        } catch (AdminException rejection) {
+            if (!rejection.code().equals("unknown-message")) {
+                throw rejection;
+            }
+            return List.of();
+        }
     }
 
     private static SearchPage<MessageJson> tail(HttpCall call, AdminAreas admin, MessageDecoding decoding) {
@@ -171,7 +194,8 @@ public final class MessageResource {
         SearchPage<MessageView> found =
                 pages(call, scan, Order.OLDEST, decoding.bytesToRead(bodyMax)).read(admin, decoding, call.page());
         BodyText.Encoding encoding = call.get(ENCODING);
-        return new SearchPage<>(found.items(), found.next(), isBehind.get() ? true : null, found.undecoded(), null)
+        return new SearchPage<>(
+                        found.items(), found.next(), isBehind.get() ? true : null, found.undecoded(), null, null)
                 .map(message -> decoding.json(message, encoding, bodyMax));
     }
 
@@ -216,15 +240,14 @@ public final class MessageResource {
         MessageQuery narrowed = value == null ? null : query(call, order, choice.given(), value, BODY_BYTES_MAX);
         return (admin, decoding, page) -> {
             // The engine can look for the value's text in JSON, but Avro and Protobuf store numbers in binary.
-            boolean isNarrowed = narrowed != null && !decoding.hasRegistry();
-            MessageQuery query = narrowed != null && isNarrowed ? narrowed : plain;
+            MessageQuery query = narrowed != null && !decoding.hasRegistry() ? narrowed : plain;
             Function<Page.Request, Page<MessageView>> source = part -> choice.apply(
                     admin,
                     query.topic(),
                     (shard, queueId) -> scan.read(shard.messages(), query.inPartition(queueId), part));
             return inBody == null && inKey == null
                     ? SearchPage.of(source.apply(page), page, !query.filter().equals(MessageQuery.Filter.ALL), 0)
-                    : new FieldSearch(inBody, inKey, decoding).find(source, isNarrowed, page);
+                    : new FieldSearch(inBody, inKey, decoding).find(source, page);
         };
     }
 

@@ -10,17 +10,22 @@ import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
+import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.ResponseSchema;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for messages that are not visible yet: scheduled messages and pending transactions. */
 public final class PendingMessageResource {
     private static final String TIMED = HttpCall.BASE + "/timed-messages";
     private static final String TRANSACTIONS = HttpCall.BASE + "/transactions";
+    /** A caller that means "now" may have a clock that is this far behind. */
+    private static final long CLOCK_SKEW_MS_MAX = 60_000;
+
     private static final Parameter<String> TOPIC = Parameter.filter("topic", "Only messages for this topic.");
     private static final Parameter<String> TEXT = Parameter.filter("text", "Only messages with this id or key.");
     private static final Parameter<Long> TRANSACTION = Parameter.count("transaction", "The transaction's id.");
@@ -69,7 +74,7 @@ public final class PendingMessageResource {
         }
     }
 
-    public static List<Operation> operations() {
+    public static List<Operation> operations(EpochClock clock) {
         return List.of(
                 Operation.get(TIMED, "Lists the scheduled messages that are due next.")
                         .with(TOPIC, HttpCall.LIMIT)
@@ -92,6 +97,11 @@ public final class PendingMessageResource {
                                 (call, admin) -> admin.timers().counts().entrySet().stream()
                                         .map(topic -> new TimedCount(topic.getKey(), topic.getValue()))
                                         .toList()),
+                Operation.get(
+                                HttpCall.BASE + "/topics/{topic}/timed-messages/{id}",
+                                "Shows a scheduled message with its whole body, by its message id.")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(TimedJson.class, MessageDecoding.responding(PendingMessageResource::get)),
                 Operation.delete(TIMED + "/{handle}", "Cancels a scheduled message.")
                         .audited()
                         .requires(RequiredRole.LOGIN)
@@ -100,7 +110,7 @@ public final class PendingMessageResource {
                         .accepts(MoveBody.class)
                         .audited()
                         .requires(RequiredRole.LOGIN)
-                        .responds(ResponseSchema.NOTHING, PendingMessageResource::move),
+                        .responds(ResponseSchema.NOTHING, call -> move(call, clock)),
                 Operation.get(TRANSACTIONS, "Lists pending transactions in the order of their next check.")
                         .with(HttpCall.LIMIT)
                         .requires(RequiredRole.LOGIN)
@@ -132,8 +142,17 @@ public final class PendingMessageResource {
         return (text == null ? page : DelayedScan.matching(page, text)).map(timed -> TimedJson.of(timed, decoding));
     }
 
-    private static void move(HttpCall call) {
+    private static TimedJson get(HttpCall call, AdminAreas admin, MessageDecoding decoding) {
+        return TimedJson.of(admin.timers().get(call.path("topic"), call.path("id")), decoding);
+    }
+
+    /** The operation itself accepts a past time, because that is how the Java API asks for delivery now. */
+    private static void move(HttpCall call, EpochClock clock) {
         Instant deliverAt = call.body(MoveBody.class, MoveBody.NOW).deliverAt();
+        if (deliverAt != null && deliverAt.isBefore(Instant.ofEpochMilli(clock.time() - CLOCK_SKEW_MS_MAX))) {
+            throw ProblemException.invalid(
+                    "deliverAt", deliverAt.toString(), "a time in the future, or none to deliver the message now");
+        }
         call.respondNoContent(admin -> admin.timers().move(call.path("handle"), deliverAt));
     }
 

@@ -18,7 +18,8 @@ public final class TraceResource {
             List<MessageTrace.GroupTrace> groups,
             List<MessageTrace.Report> reports,
             boolean reported,
-            @Nullable Boolean truncated) {}
+            @Nullable Boolean truncated,
+            @Nullable Boolean hidden) {}
 
     public static List<Operation> operations() {
         return List.of(Operation.get(
@@ -32,6 +33,7 @@ public final class TraceResource {
     private static TraceJson trace(HttpCall call, AdminAreas admin, MessageDecoding decoding) {
         MessageTrace trace = admin.messages().trace(call.path("topic"), call.path("id"));
         MessageJson message = decoding.json(trace.message(), call.get(MessageResource.ENCODING));
-        return new TraceJson(message, trace.groups(), trace.reports(), trace.isReported(), trace.truncated());
+        return new TraceJson(
+                message, trace.groups(), trace.reports(), trace.isReported(), trace.truncated(), trace.hidden());
     }
 }

@@ -3,11 +3,15 @@ package io.ternmq.http.call;
 import io.ternmq.admin.MessageKeys;
 import io.ternmq.admin.MessageView;
 import io.ternmq.admin.NameEscaping;
+import io.ternmq.protocol.message.BinaryFields;
 import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.ResentProperties;
+import io.ternmq.protocol.message.ReservedProperties;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A message in API responses. */
@@ -27,6 +31,8 @@ public record MessageJson(
         String sender,
         int attempts,
         Map<String, String> properties,
+        List<String> systemProperties,
+        @Nullable List<String> copiedProperties,
         @Nullable BinaryFieldsJson binary,
         int bodyBytes,
         boolean truncated,
@@ -34,6 +40,10 @@ public record MessageJson(
         Object body,
         @Nullable DecodedJson decodedKey,
         @Nullable DecodedJson decodedBody) {
+
+    /** A request to send has a field of its own for each of these. */
+    private static final Set<String> IN_FIELDS =
+            Set.of(PropertyNames.KEYS, PropertyNames.TAGS, PropertyNames.SHARDING_KEY, PropertyNames.PRIORITY);
 
     /** Converts a message, using the preferred body encoding if possible. */
     public static MessageJson of(MessageView message, BodyText.@Nullable Encoding preferred) {
@@ -50,6 +60,8 @@ public record MessageJson(
         // different value.
         BodyText body =
                 BodyText.of(message.body(), isTruncated && preferred == BodyText.Encoding.JSON ? null : preferred);
+        List<String> system = ReservedProperties.systemNames(message.properties());
+        List<String> copied = system.stream().filter(MessageJson::isCopied).toList();
         return new MessageJson(
                 message.id(),
                 message.offsetId(),
@@ -66,6 +78,8 @@ public record MessageJson(
                 message.sender(),
                 message.attempts(),
                 shown(message.properties()),
+                system,
+                copied.isEmpty() ? null : copied,
                 BinaryFieldsJson.of(message.properties()),
                 message.bodyBytes(),
                 isTruncated,
@@ -73,6 +87,13 @@ public record MessageJson(
                 body.value(),
                 decodedKey,
                 decodedBody);
+    }
+
+    private static boolean isCopied(String name) {
+        return (ReservedProperties.isContent(name) || name.equals(PropertyNames.LITE_TOPIC))
+                && !ResentProperties.isRemoved(name)
+                && !IN_FIELDS.contains(name)
+                && !BinaryFields.isProperty(name);
     }
 
     private static Map<String, String> shown(Map<String, String> properties) {

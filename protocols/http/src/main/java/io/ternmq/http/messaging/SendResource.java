@@ -98,13 +98,17 @@ public final class SendResource {
             return new Receipt(
                     stored.id(),
                     topic,
-                    stored.queueId(),
-                    handle == null ? stored.offset() : null,
+                    queueId(stored),
+                    handle == null && stored.queueIdWhenDue() == null ? stored.offset() : null,
                     handle,
                     broker,
                     partitionNumber,
                     stored.isDuplicate() ? true : null);
         }
+    }
+
+    private static int queueId(Sent.Receipt stored) {
+        return Objects.requireNonNullElse(stored.queueIdWhenDue(), stored.queueId());
     }
 
     /** Returns another operation that sends, in a form that a fenced site rejects. */
@@ -298,7 +302,7 @@ public final class SendResource {
                             topic,
                             stored,
                             shards.shown(sent.brokerOf(stored)),
-                            shards.partitionNumber(send.topic(), sent.brokerOf(stored), stored.queueId())))
+                            shards.partitionNumber(send.topic(), sent.brokerOf(stored), queueId(stored))))
                     .toList();
             call.json(201, isList ? Map.of("items", receipts) : receipts.get(0));
         };

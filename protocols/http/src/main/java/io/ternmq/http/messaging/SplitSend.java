@@ -79,7 +79,8 @@ final class SplitSend {
                     stored.offset(),
                     stored.recallHandle(),
                     sent.brokerOf(stored),
-                    stored.isDuplicate());
+                    stored.isDuplicate(),
+                    stored.queueIdWhenDue());
         }
         storedCount += indexes.size();
         proceed();

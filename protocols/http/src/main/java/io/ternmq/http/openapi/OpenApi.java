@@ -204,6 +204,15 @@ public final class OpenApi {
                                 "description",
                                 "True if the search has stopped before the end. Continue it with next."));
                 members.put(
+                        "unexamined",
+                        Map.of(
+                                "type",
+                                "integer",
+                                "format",
+                                "int64",
+                                "description",
+                                "About how many messages a paused search has yet to examine."));
+                members.put(
                         "undecoded",
                         Map.of(
                                 "type",

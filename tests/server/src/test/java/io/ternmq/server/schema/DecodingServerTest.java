@@ -243,7 +243,7 @@ class DecodingServerTest {
         }
         http.text("POST", MESSAGES, "{\"body\": \"last\", \"key\": \"z\"}");
 
-        for (String filter : List.of("text=needle", "field=a=1", "key-field=1")) {
+        for (String filter : List.of("text=needle", "field=a=hay", "key-field=1")) {
             JsonNode page = http.get(MESSAGES + "?" + filter);
             assertThat(page.get("items")).isEmpty();
             assertThat(page.path("paused").asBoolean()).as(filter).isTrue();

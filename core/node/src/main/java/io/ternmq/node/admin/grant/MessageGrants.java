@@ -97,22 +97,23 @@ final class MessageGrants {
         MessageAdmin messages = call.asOwner().messages();
         String id = readableOffsetId(call);
         MessageTrace ofAll = messages.trace(call.subject(), id);
+        MessageTrace trace = ofAll.truncated() == null
+                ? ofAll
+                : GrantedCall.narrowed(() -> messages.traceIn(call.subject(), id, call.groupNames()), () -> ofAll);
         return visible(
                 call,
-                ofAll.truncated() == null
-                        ? ofAll
-                        : GrantedCall.narrowed(
-                                () -> messages.traceIn(call.subject(), id, call.groupNames()), () -> ofAll));
+                trace,
+                ofAll.groups().stream().anyMatch(group -> !call.user().mayViewGroup(group.group())));
     }
 
     private static MessageTrace traceIn(GrantedCall call) {
         List<String> groups = call.<List<String>>argument(2).stream()
                 .filter(call.user()::mayViewGroup)
                 .toList();
-        return visible(call, call.asOwner().messages().traceIn(call.subject(), readableOffsetId(call), groups));
+        return visible(call, call.asOwner().messages().traceIn(call.subject(), readableOffsetId(call), groups), false);
     }
 
-    private static MessageTrace visible(GrantedCall call, MessageTrace trace) {
+    private static MessageTrace visible(GrantedCall call, MessageTrace trace, boolean hidesGroups) {
         List<MessageTrace.Report> reports = trace.reports().stream()
                 .filter(report -> call.user().mayViewGroup(report.group()))
                 .toList();
@@ -123,7 +124,8 @@ final class MessageGrants {
                         .toList(),
                 reports,
                 !reports.isEmpty(),
-                trace.truncated());
+                trace.truncated(),
+                hidesGroups ? true : null);
     }
 
     private static SentMessage resend(GrantedCall call) {

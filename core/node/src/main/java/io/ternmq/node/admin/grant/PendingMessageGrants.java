@@ -5,6 +5,7 @@ import io.ternmq.admin.TimerAdmin;
 import io.ternmq.admin.TopicView;
 import io.ternmq.admin.TransactionAdmin;
 import io.ternmq.admin.common.PageSize;
+import io.ternmq.admin.common.SearchRules;
 import io.ternmq.protocol.request.ErrorCode;
 import io.ternmq.protocol.request.RejectedException;
 import java.util.Comparator;
@@ -23,17 +24,18 @@ final class PendingMessageGrants {
     /** Each topic takes a scan of its own, so that other teams' messages cannot crowd out the user's. */
     static final int LISTED_TOPICS_MAX = 20;
 
-    static final Map<String, GrantRules.Rule> RULES = Map.of(
-            "timers.counts", PendingMessageGrants::counts,
-            "timers.next", PendingMessageGrants::next,
-            "timers.pending", PendingMessageGrants::pending,
-            "timers.pendingOf", PendingMessageGrants::pending,
-            "timers.cancel", PendingMessageGrants::changeTimer,
-            "timers.move", PendingMessageGrants::changeTimer,
-            "transactions.list", call -> transactions(call, count(call.argument(0))),
-            "transactions.commit", PendingMessageGrants::endTransaction,
-            "transactions.rollBack", PendingMessageGrants::endTransaction,
-            "kafkaTransactions.abort", PendingMessageGrants::abort);
+    static final Map<String, GrantRules.Rule> RULES = Map.ofEntries(
+            Map.entry("timers.counts", PendingMessageGrants::counts),
+            Map.entry("timers.next", PendingMessageGrants::next),
+            Map.entry("timers.get", PendingMessageGrants::get),
+            Map.entry("timers.pending", PendingMessageGrants::pending),
+            Map.entry("timers.pendingOf", PendingMessageGrants::pending),
+            Map.entry("timers.cancel", PendingMessageGrants::changeTimer),
+            Map.entry("timers.move", PendingMessageGrants::changeTimer),
+            Map.entry("transactions.list", call -> transactions(call, count(call.argument(0)))),
+            Map.entry("transactions.commit", PendingMessageGrants::endTransaction),
+            Map.entry("transactions.rollBack", PendingMessageGrants::endTransaction),
+            Map.entry("kafkaTransactions.abort", PendingMessageGrants::abort));
 
     private PendingMessageGrants() {}
 
@@ -74,6 +76,13 @@ final class PendingMessageGrants {
         return new TimerAdmin.Listing(
                 visible,
                 !isCrowded && parts.size() == topics.size() && parts.stream().allMatch(TimerAdmin.Listing::complete));
+    }
+
+    private static TimerAdmin.TimedMessage get(GrantedCall call) {
+        call.user().requireBrowse(call.subject());
+        return readable(call, List.of(call.<TimerAdmin.TimedMessage>result()))
+                .findFirst()
+                .orElseThrow(() -> SearchRules.unknownMessage(call.subject(), call.argument(1)));
     }
 
     private static Page<TimerAdmin.TimedMessage> pending(GrantedCall call) {

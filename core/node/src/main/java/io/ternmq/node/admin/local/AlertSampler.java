@@ -17,6 +17,7 @@ import io.ternmq.protocol.request.RejectedException;
 import io.ternmq.shard.Shard;
 import io.ternmq.shard.catalog.Topic;
 import java.io.File;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,7 +43,8 @@ record AlertSampler(LocalShard shard, AdminSettings settings) {
                 deadLetters(shard.broker()),
                 metrics.contains(AlertMetric.RATE_DROP) ? sent() : Map.of(),
                 disk(),
-                corruption());
+                corruption(),
+                metrics.contains(AlertMetric.DEAD_LETTERS) ? recentDeadLetters(adminService) : null);
     }
 
     /** Returns null if the lag is unknown because the server has stopped. */
@@ -69,7 +71,24 @@ record AlertSampler(LocalShard shard, AdminSettings settings) {
         return lags;
     }
 
-    static Map<String, Long> deadLetters(Broker broker) {
+    /** Returns null if the log cannot be read, which another rule reports. */
+    private @Nullable Map<String, Long> recentDeadLetters(AdminService adminService) {
+        Map<String, Long> counts = new HashMap<>();
+        try {
+            for (Topic topic : shard.broker().catalog().topics()) {
+                if (Names.isDeadLetterTopic(topic.name())) {
+                    counts.put(
+                            Names.groupOf(topic.name()),
+                            adminService.topics().countNewer(topic, Reading.DEAD_LETTER_WINDOW_MS));
+                }
+            }
+            return counts;
+        } catch (RejectedException | UncheckedIOException unknown) {
+            return null;
+        }
+    }
+
+    private static Map<String, Long> deadLetters(Broker broker) {
         Shard log = broker.shard();
         Map<String, Long> counts = new HashMap<>();
         for (Topic topic : log.catalog().topics()) {

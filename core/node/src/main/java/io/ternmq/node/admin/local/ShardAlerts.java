@@ -2,17 +2,10 @@ package io.ternmq.node.admin.local;
 
 import io.ternmq.admin.AlertAdmin;
 import io.ternmq.admin.AlertMetric;
-import io.ternmq.node.LocalShard;
 import java.util.Collection;
-import java.util.Map;
 
 /** The alerts of the metadata shard. The module {@code alert} implements them. */
 public interface ShardAlerts extends AlertAdmin {
-    /** Returns each group's cumulative count of dead letters in the shard, without blocking. */
-    static Map<String, Long> deadLetterCounts(LocalShard shard) {
-        return AlertSampler.deadLetters(shard.broker());
-    }
-
     /**
      * Validates an alert channel from a definitions document. Such a document contains no secrets.
      *

@@ -120,7 +120,8 @@ record AllMessages(ShardCalls calls) implements MessageAdmin {
             }
         }
         reports.sort(Comparator.comparing(MessageTrace.Report::time));
-        return new MessageTrace(message, trace.groups(), List.copyOf(reports), !reports.isEmpty(), trace.truncated());
+        return new MessageTrace(
+                message, trace.groups(), List.copyOf(reports), !reports.isEmpty(), trace.truncated(), trace.hidden());
     }
 
     @Override

@@ -41,6 +41,13 @@ record AllTimers(ShardCalls calls) implements TimerAdmin {
     }
 
     @Override
+    public TimedMessage get(String topic, String id) {
+        return calls.merged(
+                admin -> admin.timers().get(topic, id),
+                (one, other) -> other.deliverAt().isBefore(one.deliverAt()) ? other : one);
+    }
+
+    @Override
     public Page<TimedMessage> pending(Page.Request page) {
         return inTurn(page, TimerAdmin::pending); // a leader of version 0.5 knows only this operation
     }

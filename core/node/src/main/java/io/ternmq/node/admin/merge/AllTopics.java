@@ -215,6 +215,11 @@ final class AllTopics implements TopicAdmin {
     }
 
     @Override
+    public long countGaps(String name, List<NumberedOffset> ends) {
+        return calls.merged(admin -> admin.topics().countGaps(name, ends), Long::sum);
+    }
+
+    @Override
     public long countOlder(String name, long ageMs) {
         return calls.merged(admin -> admin.topics().countOlder(name, ageMs), Long::sum);
     }

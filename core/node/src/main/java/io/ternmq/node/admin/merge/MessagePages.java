@@ -69,7 +69,10 @@ record MessagePages<T>(ShardCalls calls, Function<T, MessageView> message, boole
             cursors.set(source.shard.number(), source.cursor(cursors.get(source.shard.number())));
         }
         boolean hasMore = sources.stream().anyMatch(source -> !source.rest.isEmpty() || source.page.next() != null);
-        return new Page<>(items, hasMore ? String.join(SEPARATOR, cursors) : null);
+        long unexamined = sources.stream()
+                .mapToLong(source -> source.rest.size() + Objects.requireNonNullElse(source.page.unexamined(), 0L))
+                .sum();
+        return hasMore ? new Page<>(items, String.join(SEPARATOR, cursors), unexamined) : new Page<>(items, null);
     }
 
     /** Returns the source of the next message; null if there is none, or if a shard must be read again to decide. */
