@@ -113,7 +113,7 @@ const Frame = defineComponent(() => {
   function badge(page) {
     const figures = { ...stats.value, ...counts.data };
     const count = page.count ? page.count(figures) : 0;
-    return count > 0 ? h('span', { class: ['count', { bad: page.isBad }] }, number(count)) : null;
+    return count > 0 ? h('span', { class: ['count', { bad: page.isBad }], title: t(page.counted, { n: count }) }, number(count)) : null;
   }
 
   return () => {

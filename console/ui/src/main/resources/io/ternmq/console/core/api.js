@@ -16,6 +16,8 @@ export const refresh = () => void server.epoch++;
 
 /** A path whose parts are escaped: path`topics/${topic}/messages`. */
 export function path(texts, ...parts) {
+  const dots = parts.find((part) => part === '.' || part === '..'); // the browser would request another path
+  if (dots) throw new Error(t('“{name}” cannot be used as a name.', { name: dots }));
   return texts.reduce((all, text, i) => all + encodeURIComponent(parts[i - 1]) + text);
 }
 

@@ -3,13 +3,14 @@ import { onUnmounted, reactive, ref, watch } from '../lib/vue.js';
 import { get, server, suspect } from './api.js';
 
 const POLL_MS = 10000;
-const SEARCH_MS = 3000;
-const ENOUGH_MATCHES = 20;
+const PAGE_COUNT = 50;
+const PAGE_BYTES_MAX = 4e6;
 
 /**
  * Loads with `how(signal)`, and again whenever `key()` changes. The old data stays until the response arrives. With
  * `every`, it also refreshes at that interval in milliseconds while the page is visible; less often for large messages.
- * Such a refresh passes the data that it follows as a second argument. `every` may be a function.
+ * Such a refresh passes the data that it follows as a second argument. `every` may be a function. The third argument
+ * is a function that shows a partial result.
  */
 export function useLoaded(key, how, { every = 0 } = {}) {
   const state = reactive({ data: null, problem: null, isLoading: false, reload });
@@ -25,7 +26,8 @@ export function useLoaded(key, how, { every = 0 } = {}) {
     const wantedKey = JSON.stringify(key());
     if (!isQuiet) state.isLoading = true;
     try {
-      const data = await how(mine.signal, isQuiet && !state.problem ? state.data : null);
+      const previous = isQuiet && !state.problem ? state.data : null;
+      const data = await how(mine.signal, previous, (partial) => running === mine && !previous && (state.data = partial));
       if (running !== mine) return;
       loadedKey = wantedKey;
       state.data = data;
@@ -63,31 +65,32 @@ export function useLoaded(key, how, { every = 0 } = {}) {
   return state;
 }
 
-/** Loads one page of a search. The server may return few matches and a cursor; it is then continued for a limited time. */
-export async function search(where, query, signal) {
-  const until = Date.now() + SEARCH_MS;
-  const items = [];
-  let undecoded = 0;
-  let page = { next: query.cursor };
-  do {
-    page = await get(where, { ...query, cursor: page.next }, signal);
-    items.push(...page.items);
-    undecoded += page.undecoded ?? 0;
-  } while (page.next && items.length < ENOUGH_MATCHES && Date.now() < until);
-  return { ...page, items, undecoded, paused: Boolean(page.next) && items.length < ENOUGH_MATCHES };
+/**
+ * Loads one page of a search. The server examines only some messages for each request, so this continues until the page
+ * is full. In between, `show` gets the matches so far, and `running` with the progress.
+ */
+export async function search(where, { limit = PAGE_COUNT, ...query }, signal, show) {
+  const began = performance.now();
+  const running = reactive({ isPaused: false, resume: null, unexamined: undefined, most: 0 });
+  let found = { items: [], undecoded: 0, next: query.cursor };
+  for (;;) {
+    const page = await get(where, { ...query, cursor: found.next, limit: limit - found.items.length }, signal);
+    found = { ...page, items: [...found.items, ...page.items], undecoded: found.undecoded + (page.undecoded ?? 0) };
+    if (!found.next || found.items.length >= limit || bytesOf(found) >= PAGE_BYTES_MAX) return { ...found, searchMs: performance.now() - began };
+    Object.assign(running, { unexamined: page.unexamined, most: Math.max(running.most, page.unexamined ?? 0) });
+    show({ ...found, next: undefined, running });
+    if (running.isPaused) await new Promise((resolve) => (running.resume = resolve));
+  }
 }
 
 function bytesOf(one) {
+  if (one.items) return one.items.reduce((sum, item) => sum + (item ? bytesOf(item) : 0), 0);
   const { bodyBytes = 0, truncated } = one.message || one;
   return truncated ? 0 : bodyBytes;
 }
 
-/** The factor for the refresh interval: 1, plus 5 for each megabyte of messages. */
-function patience(data) {
-  if (!data) return 1;
-  const all = data.items ? data.items.reduce((sum, item) => sum + (item ? bytesOf(item) : 0), 0) : bytesOf(data);
-  return 1 + Math.floor(all / 1e6) * 5;
-}
+/** The factor for the refresh interval: 1, plus 5 for each megabyte of messages and for each second of a search. */
+const patience = (data) => (data ? 1 + 5 * (Math.floor(bytesOf(data) / 1e6) + Math.floor((data.searchMs ?? 0) / 1000)) : 1);
 
 /** The server's stats, updated every two seconds. */
 export const stats = ref(null);

@@ -2,30 +2,16 @@
 import { nameText, pairsFrom } from './editing.js';
 import { t } from './text.js';
 
-/** System properties; all others are user properties. */
-const NOTED = new Set(`KEYS TAGS UNIQ_KEY WAIT DELAY RETRY_TOPIC REAL_TOPIC REAL_QID TRAN_MSG __transactionId__ TRANSACTION_CHECK_TIMES
-  CHECK_IMMUNITY_TIME_IN_SECONDS PGROUP ORIGIN_MESSAGE_ID DLQ_ORIGIN_TOPIC DLQ_ORIGIN_MESSAGE_ID RECONSUME_TIME MAX_RECONSUME_TIMES
-  MSG_REGION TRACE_ON CLUSTER INNER_NUM INNER_MULTI_DISPATCH __SHARDINGKEY TIMER_DELIVER_MS TIMER_DELAY_SEC TIMER_DELAY_MS TIMER_OUT_MS
-  TIMER_DEL_UNIQKEY TIMER_ROLL_TIMES TIMER_ENQUEUE_MS TIMER_DEQUEUE_MS 1ST_POP_TIME REPLY_TO_CLIENT MSG_TYPE PUSH_REPLY_TIME POP_CK
-  __PREPARED_BY __LANE _SYS_MSG_PRIORITY_ CORRELATION_ID TTL ARRIVE_TIME __BORNHOST TRACE_CONTEXT FAILURE FAILURE_MS BORN_HOST
-  BORN_TIMESTAMP MIN_OFFSET MAX_OFFSET CONSUME_START_TIME __REDRIVEN_FROM __LITE_TOPIC __CRC32# POP_CK_OFFSET
-  ORIGIN_GROUP TRAN_PREPARED_QUEUE_OFFSET INNER_BASE INNER_MULTI_QUEUE_OFFSET TIMER_ROLL_LABEL TIMER_DELAY_LEVEL`.split(/\s+/));
-
-const isNoted = (name) => NOTED.has(name) || /^(__TERN_|TERN_|__RMQ\.)/.test(name);
-
-/** The system properties that belong to a message rather than to one delivery, and have no field in the editor. */
-const CARRIED = ['__LANE', '__LITE_TOPIC', '__TERN_BY_KEY', 'TRACE_CONTEXT'];
-
-/** @param body the body of the copy */
-export function carriedProperties({ properties }, body) {
-  const names = body === '' ? [...CARRIED, '__TERN_EMPTY'] : CARRIED;
-  return Object.fromEntries(names.filter((name) => name in properties).map((name) => [name, properties[name]]));
+/** The system properties that a copy with this body is sent with. */
+export function carriedProperties({ properties, copiedProperties = [] }, body) {
+  const names = copiedProperties.filter((name) => name !== '__TERN_EMPTY' || body === '');
+  return Object.fromEntries(names.map((name) => [name, properties[name]]));
 }
 
 /** Returns [user properties, system properties], each as pairs. */
-export function propertiesOf(message) {
-  const all = Object.entries(message.properties);
-  return [all.filter(([name]) => !isNoted(name)), all.filter(([name]) => isNoted(name))];
+export function propertiesOf({ properties, systemProperties }) {
+  const all = Object.entries(properties);
+  return [all.filter(([name]) => !systemProperties.includes(name)), all.filter(([name]) => systemProperties.includes(name))];
 }
 
 /** Base64 as hexadecimal digits. */

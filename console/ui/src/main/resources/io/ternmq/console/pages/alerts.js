@@ -27,7 +27,6 @@ const METRICS = {
   health: [phrase('Severity of a problem'), ''],
 };
 const KINDS = [['dingtalk', phrase('DingTalk')], ['feishu', phrase('Feishu')], ['wecom', phrase('WeCom')], ['slack', phrase('Slack')], ['email', phrase('Email')], ['webhook', phrase('Webhook')]];
-const ADDRESS = ['kind', 'url', 'host', 'port', 'security', 'user'];
 const SECURITIES = [['starttls', phrase('STARTTLS')], ['tls', phrase('TLS')], ['none', phrase('none')]];
 
 const unitOf = (metric) => (METRICS[metric]?.[1] ? t(METRICS[metric][1]) : '');
@@ -180,10 +179,6 @@ function editChannel(channel) {
       const name = channel ? channel.name : all.name;
       const values = { ...all, ...(channel && await get(path`alerts/channels/${name}`)), ...edited };
       const secret = values.dropsSecret ? '' : values.secret || undefined;
-      // The server never sends a stored secret to another address, and would drop it.
-      if (values.hasSecret && secret === undefined && ADDRESS.some((field) => field in edited)) {
-        throw new Error(t('The address has changed. Enter the secret again, or remove it.'));
-      }
       if (edited.url?.includes('…')) throw new Error(t('The end of the URL is hidden. Enter the whole URL.'));
       const own = isMail(values)
         ? { host: values.host, port: Number(values.port), security: values.security, user: values.user || undefined, from: values.from, to: listOf(values.to) }

@@ -22,19 +22,19 @@ import { Topics } from './topics.js';
 import { Transactions } from './transactions.js';
 import { Account, Users } from './users.js';
 
-/** `role` is the minimum role, by default reader; `needs` is a capability. A detail page shares the menu entry of its list. */
+/** `role` is the minimum role, by default reader; `needs` is a capability; `counted` labels the count. A detail page shares the menu entry of its list. */
 const pages = [
   { title: phrase('Overview'), path: [], role: 'application', show: () => h(Overview, { pages: allowedPages().map((page) => page.path[0]) }) },
   { title: phrase('Topics'), path: ['topics'], role: 'application' },
   { title: phrase('Groups'), path: ['groups'], role: 'application' },
-  { title: phrase('Dead letters'), path: ['dead-letters'], role: 'application', show: DeadLetters, count: (stats) => stats.deadLettersLeft, isBad: true },
-  { title: phrase('Delayed messages'), path: ['timed'], role: 'application', needs: 'timers', show: Timed, isApart: true, count: (stats) => stats.timedMessages },
+  { title: phrase('Dead letters'), path: ['dead-letters'], role: 'application', show: DeadLetters, counted: phrase('{n} unresolved'), count: (stats) => stats.deadLettersLeft, isBad: true },
+  { title: phrase('Delayed messages'), path: ['timed'], role: 'application', needs: 'timers', show: Timed, isApart: true, counted: phrase('{n} message{n:s} scheduled'), count: (stats) => stats.timedMessages },
   { title: phrase('Schedules'), path: ['schedules'], role: 'application', needs: 'schedules', show: Schedules },
-  { title: phrase('Transactions'), path: ['transactions'], role: 'application', needs: 'transactions', show: Transactions, count: (stats) => stats.undecidedTransactions },
+  { title: phrase('Transactions'), path: ['transactions'], role: 'application', needs: 'transactions', show: Transactions, counted: phrase('{n} pending'), count: (stats) => stats.undecidedTransactions },
   { title: phrase('Clients'), path: ['clients'], role: 'application', needs: 'members', show: Clients, isApart: true },
   { title: phrase('MQTT'), path: ['mqtt'], needs: 'mqtt', show: Mqtt },
   { title: phrase('Cluster'), path: ['cluster'], needs: 'cluster', show: Cluster },
-  { title: phrase('Alerts'), path: ['alerts'], needs: 'alerts', show: Alerts, count: (stats) => stats.alerts, isBad: true },
+  { title: phrase('Alerts'), path: ['alerts'], needs: 'alerts', show: Alerts, counted: phrase('{n} firing'), count: (stats) => stats.alerts, isBad: true },
   { title: phrase('Backups'), path: ['backups'], needs: 'backups', show: Backups },
   { title: phrase('Audit log'), path: ['changes'], needs: 'audit', show: Audit },
   { title: phrase('Users'), path: ['users'], role: 'admin', needs: 'accounts', show: Users },

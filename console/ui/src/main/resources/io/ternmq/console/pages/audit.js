@@ -8,9 +8,9 @@ import { filterField } from '../parts/filter.js';
 import { pager, table } from '../parts/table.js';
 
 export const Audit = defineComponent(() => {
-  const list = useLoaded(() => [route.query.text, route.query.cursor], (signal) => {
+  const list = useLoaded(() => [route.query.text, route.query.cursor], (signal, previous, show) => {
     const { text, cursor } = route.query;
-    return search('audit', { text, cursor }, signal);
+    return search('audit', { text, cursor }, signal, show);
   }, { every: () => (route.query.text ? 30000 : 5000) });
   return () => [
     head(t('Audit log')),

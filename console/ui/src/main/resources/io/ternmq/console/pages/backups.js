@@ -44,11 +44,16 @@ export const Backups = defineComponent(() => {
         { title: t('New data'), num: true, cell: (one) => bytes(one.copiedBytes) },
       ], list, {
         key: (one) => one.id,
-        none: last ? empty(t('The server’s destination is empty')) : empty(t('The server has written no backup'), t('Set backup.destination and backup.interval, or run tern backup DEST on any machine.')),
+        none: last ? empty(t('The server’s destination is empty')) : empty(t('The server has written no backup'), advice(status.data)),
       }))),
     ];
   };
 });
+
+function advice(status) {
+  if (!status?.destination) return t('Set backup.destination and backup.interval, or run tern backup DEST on any machine.');
+  return status.intervalSeconds > 0 ? null : t('Back up now, or set backup.interval.');
+}
 
 function start(destination) {
   ask({

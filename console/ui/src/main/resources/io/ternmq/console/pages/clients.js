@@ -4,7 +4,7 @@ import { get } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { route, to } from '../core/route.js';
 import { t } from '../core/text.js';
-import { card, clock, empty, head, link, mono, tag } from '../parts/basics.js';
+import { card, clock, head, link, mono, noneVisible, tag } from '../parts/basics.js';
 import { pager, table } from '../parts/table.js';
 import { clientId, clientName } from './group.js';
 
@@ -21,7 +21,7 @@ export const Clients = defineComponent(() => {
       { title: t('Client ID'), class: 'wrap', cell: (client) => mono(clientId(client)) },
     ], list, {
       key: (client) => [client.group, client.role, client.clientId, client.address].join(' '), foot: pager(list),
-      none: empty(t('No clients connected'), t('Connected producers and consumers appear here.')),
+      none: noneVisible(t('No clients connected'), t('Connected producers and consumers appear here.')),
     })),
   ];
 });

@@ -2,12 +2,12 @@
 import { defineComponent, h, reactive, watch } from '../lib/vue.js';
 import { del, get, path, post } from '../core/api.js';
 import { propertyChanges } from '../core/editing.js';
-import { useLoaded } from '../core/load.js';
+import { search, useLoaded } from '../core/load.js';
 import { failureOf, keyOf } from '../core/message.js';
 import { change, route, to } from '../core/route.js';
 import { hasRole, may, mayRepair } from '../core/session.js';
 import { fullTime, number, phrase, t } from '../core/text.js';
-import { button, card, choice, clock, empty, head, link, mono, problemBox, tag, waiting } from '../parts/basics.js';
+import { button, card, choice, clock, empty, head, link, mono, noneVisible, problemBox, tag, waiting } from '../parts/basics.js';
 import { ask, say } from '../parts/dialog.js';
 import { exportMessages } from '../parts/export.js';
 import { filterChoice, filterField } from '../parts/filter.js';
@@ -31,12 +31,13 @@ const DISCARD = {
   some: phrase('Discard {n} message{n:s}?'), all: phrase('Discard {n} dead letter{n:s} of {group}?'),
 };
 const CAUSES_SHOWN_MAX = 8;
-const NO_FILTER = { error: '', topic: '', key: '', 'ordering-key': '', text: '', sql: '', from: '', to: '', left: '', cursor: '' };
+const NO_FILTER = { error: '', 'exact-error': '', topic: '', key: '', 'ordering-key': '', text: '', sql: '', from: '', to: '', left: '', cursor: '' };
 const instant = (local) => (local && !Number.isNaN(Date.parse(local)) ? new Date(local).toISOString() : undefined);
 /** The one filter of the list, the counts, the export and the actions on many dead letters. */
 function filters() {
   const { error, topic, key, text, sql, from, to: end } = route.query;
-  return { error, topic, key, 'ordering-key': route.query['ordering-key'], text, sql, from: instant(from), to: instant(end) };
+  const exact = route.query['exact-error'];
+  return { ...(exact ? { 'exact-error': exact } : { error }), topic, key, 'ordering-key': route.query['ordering-key'], text, sql, from: instant(from), to: instant(end) };
 }
 const isFiltered = () => Object.values(filters()).some(Boolean);
 const planOf = (group, more, signal) => get('dead-letters/plan', { group, ...more }, signal);
@@ -54,8 +55,8 @@ export const DeadLetters = defineComponent(() => {
   const jobs = useJobs();
   const lastEnded = () => jobs.data?.items.filter((job) => job.state !== 'running').map((job) => job.id).join();
   watch(lastEnded, (now, before) => before !== undefined && [groups, list].forEach((one) => one.reload({ isQuiet: true })));
-  const list = useLoaded(() => [group(), hasAny(), filters(), route.query.left, route.query.cursor], (signal) => (hasAny()
-    ? get('dead-letters/messages', { group: group(), ...filters(), left: route.query.left, cursor: route.query.cursor }, signal) : { items: [] }), { every: 5000 });
+  const list = useLoaded(() => [group(), hasAny(), filters(), route.query.left, route.query.cursor], (signal, previous, show) => (hasAny()
+    ? search('dead-letters/messages', { group: group(), ...filters(), left: route.query.left, cursor: route.query.cursor }, signal, show) : { items: [] }), { every: 5000 });
   // Counting reads every unresolved dead letter, so a large number is counted again only when it has changed by some percent.
   const amount = ({ count, left }) => (left > COUNTED_AT_ONCE_MAX ? left.toPrecision(2) : [count, left]);
   const counts = useLoaded(() => current() && [group(), amount(current()), filters(), lastEnded()], (signal) => current() && planOf(group(), filters(), signal));
@@ -70,7 +71,7 @@ export const DeadLetters = defineComponent(() => {
       h('b', t('{n} selected', { n: chosen.size })),
       action(RETRY, t('Retry'), 'primary'),
       letters.every(mayRedrive) && action(REDRIVE, t('Redrive')),
-      action(DISCARD, t('Discard')),
+      letters.some((dead) => !dead.redriven) && action(DISCARD, t('Discard')),
       button(t('Clear selection'), () => chosen.clear(), { isSmall: true }),
     ]);
   }
@@ -79,7 +80,7 @@ export const DeadLetters = defineComponent(() => {
     const summaries = groups.data ? groups.data.items : null;
     if (!summaries) return [head(t('Dead letters')), problemBox(groups.problem, groups.reload) || waiting()];
     if (summaries.length === 0) {
-      return [head(t('Dead letters')), card(null, null, empty(t('No dead letters'), t('Messages that fail all their retries appear here.'))), jobCard(jobs)];
+      return [head(t('Dead letters')), card(null, null, noneVisible(t('No dead letters'), t('Messages that fail all their retries appear here.'))), jobCard(jobs)];
     }
     const summary = current();
     const mayAct = summary && mayRepair(summary.group);
@@ -99,7 +100,7 @@ export const DeadLetters = defineComponent(() => {
       problemBox(groups.problem, groups.reload),
       mayRepair(group()) && h('p', { class: 'muted lead' }, t('Retry delivers a message again to its own group only. Redrive publishes it to its topic, for every group.')),
       h('div', { class: 'filters' }, [
-        filterField(t('Error contains'), 'error', { isWide: true }),
+        route.query['exact-error'] ? filterChoice(t('Error is'), 'exact-error', [['', t('All')]]) : filterField(t('Error contains'), 'error', { isWide: true }),
         filterField(t('Original topic'), 'topic'),
         filterField(t('Key'), 'key'),
         filterField(t('Ordering key'), 'ordering-key'),
@@ -136,7 +137,8 @@ const Chosen = defineComponent((props) => {
 /** The unresolved dead letters by error and topic. A click filters by one of them. */
 function causes(counts) {
   const all = counts.data?.causes || [];
-  const select = ({ error, topic }) => change({ ...(error ? { error } : { sql: 'FAILURE IS NULL' }), topic: topic || '', cursor: '', at: '' });
+  const unreported = route.query.sql ? `(${route.query.sql}) AND FAILURE IS NULL` : 'FAILURE IS NULL';
+  const select = ({ error, topic }) => change({ error: '', ...(error ? { 'exact-error': error } : { sql: unreported }), topic: topic || '', cursor: '', at: '' });
   return problemBox(counts.problem, counts.reload) || (all.length > 0 && card(t('Unresolved, by error'), null, h('ul', { class: 'outcomes pad' }, [
     ...all.slice(0, CAUSES_SHOWN_MAX).map((cause) => h('li', { class: 'wrap' }, [
       h('b', number(cause.count)), ' · ', cause.topic || '–', ' · ', cause.error ?? t('other errors'), cause.error === '' && t('not reported'), ' ',
@@ -148,9 +150,10 @@ function causes(counts) {
 
 function chooser(summaries, name = '') {
   const choose = (value) => change({ group: value, at: '', cursor: '' });
-  const all = ['', t('All') + ' ' + number(summaries.reduce((sum, { count }) => sum + count, 0))];
-  const options = [...(summaries.length > 1 && hasRole('reader') ? [all] : []), ...summaries.map(({ group, count }) => [group, group + ' ' + number(count)])];
-  return choice(t('Group'), options.some(([value]) => value === name) ? options : [...options, [name, name + ' 0']], name, choose);
+  const label = (text, n) => text + ' · ' + t('{n} unresolved', { n });
+  const all = ['', label(t('All'), summaries.reduce((sum, { left }) => sum + left, 0))];
+  const options = [...(summaries.length > 1 && hasRole('reader') ? [all] : []), ...summaries.map(({ group, left }) => [group, label(group, left)])];
+  return choice(t('Group'), options.some(([value]) => value === name) ? options : [...options, [name, label(name, 0)]], name, choose);
 }
 
 function columns(chosen, withGroup) {
@@ -222,11 +225,16 @@ async function stillAsSeen(letters) {
   return left;
 }
 
-async function resend(way, all, onStarted) {
-  const resolved = way === DISCARD ? 0 : all.filter((dead) => dead.redriven).length;
+function resolvedWarning(way, letters) {
+  const n = letters.filter((dead) => dead.redriven).length;
+  return n > 0 && [' ', h('b', way === DISCARD ? t('{n} more {n:is|are} resolved already.', { n }) : t('{n} {n:is|are} resolved already, and will be sent again.', { n }))];
+}
+
+async function resend(way, letters, onStarted) {
+  const all = letters.filter((dead) => way !== DISCARD || !dead.redriven);
   ask({
     title: t(way.some, { n: all.length }),
-    text: [await reach(way, all), resolved > 0 && [' ', h('b', t('{n} {n:is|are} resolved already, and will be sent again.', { n: resolved }))]],
+    text: [await reach(way, all), resolvedWarning(way, letters)],
     fields: all.length > 1 && way !== DISCARD ? [rate()] : [],
     action: t(way.action, { n: all.length }),
     async submit({ perSecond }) {
@@ -249,7 +257,7 @@ async function edit(way, dead) {
   const [body, , , properties] = messageFields(message);
   ask({
     title: t(way.edit),
-    text: await reach(way, [dead]),
+    text: [await reach(way, [dead]), resolvedWarning(way, [dead]), dead.redriven && ' ' + t('This is the original message, without earlier edits.')],
     isWide: true,
     fields: [
       ...(way === RETRY ? [] : [{ name: 'topic', label: t('Topic'), value: dead.originTopic, isRequired: true }]),

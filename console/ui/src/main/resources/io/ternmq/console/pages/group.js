@@ -14,7 +14,7 @@ import { act, ask, fieldOf, say } from '../parts/dialog.js';
 import { fairFields, FairKeys, HEADER, withFairAttributes } from '../parts/fair-keys.js';
 import { Rates } from '../parts/rates.js';
 import { ofBrokers, table } from '../parts/table.js';
-import { delayText, policy, policyFields, stateOf } from './groups.js';
+import { delayText, PAUSE_END, policy, policyFields, stateOf, unresolved, useDeadLetters } from './groups.js';
 
 const PARTITIONS_SHOWN_MAX = 200;
 const HELD_MAX = 50;
@@ -32,6 +32,7 @@ export const Group = defineComponent(() => {
   const history = useLoaded(() => 0, (signal) => has('history') && get('history', { figure: 'lag', group: name }, signal), { every: 10000 });
   const delayed = useLoaded(() => 0, async (signal) => has('timers')
     && (await get('timed-messages/counts', {}, signal)).items.find(({ topic }) => topic === '%RETRY%' + name), { every: 5000 });
+  const dead = useDeadLetters();
   let firstTopic; // it stays chosen when the lags change, so that a reset keeps its topic
 
   return () => {
@@ -40,12 +41,14 @@ export const Group = defineComponent(() => {
     const wanted = route.query.topic ?? (firstTopic ??= [...data.topics].sort((a, b) => b.lagMessages - a.lagMessages).find(isWorthShowing)?.topic);
     const topics = data.topics.filter((one) => isWorthShowing(one) || one.topic === wanted);
     const topic = topics.find((one) => one.topic === wanted) || topics[0];
+    const left = unresolved(dead, data);
     return [
       head([h('a', { class: 'crumb', href: to(['groups']) }, t('Groups')), h('span', { class: 'crumb' }, ' / '), name], stateOf(data), [
-        may('manage', 'group', name) && button(t('Edit'), () => changeGroup(data)),
+        may('manage', 'group', name) && pauseButtons(data),
+        may('manage', 'group', name) && (hasDeliverySettings(data) || data.attributes[HEADER]) && button(t('Edit'), () => changeGroup(data)),
         may('manage', 'group', name) && button(t('Delete'), () => deleteGroup(name), { kind: 'danger' }),
         delayed.data && link(t('{n} delayed retr{n:y|ies}', { n: delayed.data.count }), to(['timed'], { topic: delayed.data.topic }), { class: 'button' }),
-        data.deadLetters > 0 && link(t('{n} dead letter{n:s}', { n: data.deadLetters }), to(['dead-letters'], { group: name }), { class: 'button' }),
+        data.deadLetters > 0 && link(left === undefined ? t('Dead letters') : t('{n} dead letter{n:s} to resolve', { n: left }), to(['dead-letters'], { group: name }), { class: 'button' }),
       ]),
       firstProblem(group, lanes, held, blocked, history, delayed),
       h('div', { class: ['split', { stacked: data.kafka?.members > 0 || topic?.partitions?.some(({ broker }) => broker) }] }, [
@@ -62,7 +65,7 @@ export const Group = defineComponent(() => {
               { title: t('Assigned'), cell: (member) => holds(member, topics, held.data ? held.data.items : []) },
               { title: t('Connected at'), class: 'keep', cell: (member) => clock(member.since) },
             ] : [{ title: t('Client ID'), class: 'wrap', cell: (member) => mono(member.clientId) }]),
-          ], members, { key: (member) => member.clientId + member.address, none: empty(t('No clients connected'), data.lagMessages > 0 ? t('Start a consumer: the group has a lag of {n} message{n:s}.', { n: data.lagMessages }) : null) })),
+          ], members, { key: (member) => member.clientId + member.address, none: empty(t('No clients connected'), data.consumeEnabled && data.lagMessages > 0 ? t('Start a consumer: the group has a lag of {n} message{n:s}.', { n: data.lagMessages }) : null) })),
           held.data && held.data.items.length > 0 && card(t('In flight'), number(held.data.items.length), ...table(t('In flight'), [
             { title: t('Message'), class: 'keep', cell: messageLink },
             { title: t('Attempts'), num: true, cell: (given) => number(given.attempts) },
@@ -136,7 +139,7 @@ function lagCard(group, topic, topics, history, members) {
   const most = Math.max(1, ...partitions.map((partition) => partition.lagMessages));
   return card(t('Lag on {topic}', { topic: topicLabel(topic.topic) }),
     t('{n} message{n:s}', { n: topic.lagMessages }) + (topic.lagMessages > 0 ? ' · ' + duration(topic.lagSeconds) : ''),
-    topics.length > 1 && h('div', { class: 'pad' }, choice(t('Topic'), topics.map((one) => [one.topic, topicLabel(one.topic) + ' ' + number(one.lagMessages)]), topic.topic, (value) => change({ topic: value }, { isStep: false }))),
+    topics.length > 1 && h('div', { class: 'pad' }, choice(t('Topic'), topics.map((one) => [one.topic, topicLabel(one.topic) + ' · ' + t('lag {n}', { n: one.lagMessages })]), topic.topic, (value) => change({ topic: value }, { isStep: false }))),
     history && history.items.length > 1 && h(Chart, { height: 150, series: [{ name: t('Lag on all topics'), points: history.items }], from: until - 3600, to: until }),
     ...table(t('Partitions'), [
       { title: t('Partition'), num: true, cell: (row) => link(partitionOf(row), to(['topics', topic.topic], { ...onlyPartition(row), offset: row.offset, order: 'oldest' }), { title: t('View the next message') }) },
@@ -158,7 +161,7 @@ function settings(group) {
     [t('Ordered consumption'), group.ordered ? t('yes') : t('if the consumer asks for it')],
     [t('Broadcast'), group.broadcastEnabled ? t('allowed') : t('not allowed')],
   ];
-  const all = [...delivery, ...Object.entries(group.attributes).map(([key, value]) => [mono(key), mono(value)])];
+  const all = [...delivery, ...Object.entries(group.attributes).filter(([key]) => key !== PAUSE_END).map(([key, value]) => [mono(key), mono(value)])];
   return all.length > 0 && card(t('Settings'), null, h('div', { class: 'pad' }, facts(all)));
 }
 
@@ -244,12 +247,35 @@ function skipOne(group, topic, row) {
   });
 }
 
+function pauseButtons({ name, consumeEnabled }) {
+  const command = (what, notice) => act(() => post(path`groups/${name}/${what}`).then(() => notice));
+  return [
+    consumeEnabled ? button(t('Pause'), command('pause', t('Paused {name}', { name }))) : button(t('Resume'), command('resume', t('Resumed {name}', { name })), { kind: 'primary' }),
+    button(t('Pause for…'), () => pauseFor(name)),
+  ];
+}
+
+function pauseFor(name) {
+  ask({
+    title: t('Pause {name}', { name }),
+    text: t('The group receives no messages, and its lag grows. After this time, it resumes by itself.'),
+    fields: [{ name: 'duration', label: t('Duration'), value: '30m', placeholder: '30m', isRequired: true, needsUnit: true }],
+    action: t('Pause'),
+    async submit(values) {
+      await post(path`groups/${name}/pause`, values);
+      say(t('Paused {name}', { name }));
+    },
+  });
+}
+
+/** An empty group may be about to change its protocol. */
+const hasDeliverySettings = (group) => group.members === 0 || !isKafkaOnly(group);
+
 function changeGroup(group) {
-  const hasDelivery = group.members === 0 || !isKafkaOnly(group); // an empty group may be about to change its protocol
+  const hasDelivery = hasDeliverySettings(group);
   ask({
     title: t('Edit {name}', { name: group.name }),
     fields: [
-      { name: 'consumeEnabled', type: 'checkbox', value: group.consumeEnabled, label: t('Consumption enabled'), hint: t('While disabled, the group receives no messages and its lag grows.') },
       ...(hasDelivery ? [
         ...policyFields(group),
         { name: 'broadcastEnabled', needs: 'settings', type: 'checkbox', value: group.broadcastEnabled, label: t('Allow broadcast consumption') },

@@ -4,8 +4,8 @@ import { get, path, put } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { withoutSystemGroups } from '../core/names.js';
 import { change, go, route, to } from '../core/route.js';
-import { hasRole, may } from '../core/session.js';
-import { duration, exactDuration, number, t } from '../core/text.js';
+import { hasRole, may, seesAny } from '../core/session.js';
+import { duration, exactDuration, number, t, time } from '../core/text.js';
 import { button, card, empty, head, link, tag } from '../parts/basics.js';
 import { ask, say } from '../parts/dialog.js';
 import { filterField } from '../parts/filter.js';
@@ -17,6 +17,7 @@ export const Groups = defineComponent(() => {
     const page = await get('groups', { text, sort, cursor }, signal);
     return all ? page : withoutSystemGroups(page);
   }, { every: 5000 });
+  const dead = useDeadLetters();
   return () => {
     const { text = '', sort = 'name', all } = route.query;
     return [
@@ -28,7 +29,7 @@ export const Groups = defineComponent(() => {
           h('span', t('Show system groups')),
         ]),
       ]),
-      card(null, null, ...table(t('Groups'), columns(), groups, {
+      card(null, null, ...table(t('Groups'), columns(dead), groups, {
         key: (group) => group.name, sort, foot: pager(groups),
         none: text
           ? empty(t('No groups match “{text}”', { text }), null, button(t('Show all'), () => change({ text: '' })))
@@ -39,21 +40,33 @@ export const Groups = defineComponent(() => {
   };
 });
 
+export const useDeadLetters = () => useLoaded(() => 0, (signal) => seesAny() && get('dead-letters', {}, signal), { every: 5000 });
+
+/** A group's own count includes the resolved dead letters. The result is undefined while it is unknown. */
+export const unresolved = (dead, { name, deadLetters }) => (deadLetters === 0 ? 0 : dead.data?.items?.find(({ group }) => group === name)?.left);
+
+export const PAUSE_END = 'paused.until-ms';
+
 export function stateOf(group) {
-  if (!group.consumeEnabled) return tag(t('paused'), 'warn');
+  const end = Number(group.attributes[PAUSE_END]);
+  if (!group.consumeEnabled) return tag(end ? t('paused until {time}', { time: time(end) }) : t('paused'), 'warn');
   if (group.members === 0 && group.lagMessages > 0) return tag(t('no consumers'), 'bad');
   if (group.members === 0) return tag(t('idle'));
   return group.lagSeconds >= 300 ? tag(t('lagging'), 'warn') : tag(t('active'), 'good');
 }
 
-function columns() {
+function columns(dead) {
   return [
     { title: t('Group'), sort: 'name', class: 'name', cell: (group) => link(group.name, to(['groups', group.name])) },
     { title: t('Status'), cell: stateOf },
     { title: t('Members'), num: true, cell: (group) => number(group.members) },
     { title: t('Lag'), num: true, sort: 'lag', cell: (group) => number(group.lagMessages) },
     { title: t('Lag time'), num: true, cell: (group) => (group.lagMessages > 0 ? duration(group.lagSeconds) : '–') },
-    { title: t('Dead letters'), num: true, cell: (group) => (group.deadLetters > 0 ? link(number(group.deadLetters), to(['dead-letters'], { group: group.name })) : '0') },
+    { title: t('Unresolved dead letters'), num: true, cell: (group) => {
+      const left = unresolved(dead, group);
+      if (left === undefined) return '–';
+      return group.deadLetters > 0 ? link(number(left), to(['dead-letters'], { group: group.name })) : '0';
+    } },
     { title: t('Topics'), class: 'name', cell: (group) => topicsOf(group) },
   ];
 }

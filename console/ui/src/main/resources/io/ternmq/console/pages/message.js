@@ -38,8 +38,9 @@ export const Message = defineComponent(() => {
           ]), h('p', { class: 'pad muted' }, data.reported
             ? t('Includes events reported by clients with tracing enabled.')
             : t('Only server events are shown. Enable tracing in the clients to see their events too.'))),
-          data.groups.length === 0 ? card(t('Groups'), null, empty(t('No group consumes this topic'), null))
-            : data.groups.map((group) => groupCard(group)),
+          data.groups.map((group) => groupCard(group)),
+          data.hidden ? card(t('Groups'), null, empty(t('Groups for which you have no grant are hidden from you')))
+            : data.groups.length === 0 && card(t('Groups'), null, empty(t('No group consumes this topic'))),
           data.truncated && h('p', { class: 'pad muted' }, t('The list is cut off. There may be more.')),
         ]),
         h('section', { class: 'card detail', 'aria-label': t('Message') }, messageView(data.message, topic, {

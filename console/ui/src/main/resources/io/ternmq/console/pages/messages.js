@@ -3,19 +3,21 @@ import { defineComponent, h } from '../lib/vue.js';
 import { get, path, server } from '../core/api.js';
 import { search, useLoaded } from '../core/load.js';
 import { base64Of, headersOf, keyOf, preview, propertiesOf } from '../core/message.js';
-import { partitionOf, placeOf } from '../core/partition.js';
+import { topicLabel } from '../core/names.js';
+import { byNumber, partitionOf, placeOf } from '../core/partition.js';
 import { change, route, to } from '../core/route.js';
 import { hasRole, may } from '../core/session.js';
 import { fullTime, number, phrase, t } from '../core/text.js';
 import { button, card, clock, empty, facts, link, mono, problemBox, tag, waiting } from '../parts/basics.js';
 import { Body, schemaOf, SHOWN_BYTES_MAX } from '../parts/body.js';
+import { ask } from '../parts/dialog.js';
 import { exportMessages } from '../parts/export.js';
 import { filterChoice, filterField } from '../parts/filter.js';
 import { sendTo } from '../parts/send.js';
 import { pager, table } from '../parts/table.js';
 
 const PREVIEW_BYTES = 400;
-const PAGE_COUNT = 50;
+const PARTITIONS_CHECKED_MAX = 1000;
 const PARTITIONS_LISTED_MAX = 256;
 const LIVE_MAX = 200;
 const LIVE_MS = 1000;
@@ -53,22 +55,35 @@ function queryOf(query) {
   return { ...filtersOf(query), offset: query.offset, order: isDefault ? undefined : orderOf(query) };
 }
 
-async function find(topic, query, signal) {
-  if (isById(query)) return { items: [await get(path`topics/${topic}/messages/${query.q.trim()}`, {}, signal)] };
-  return search(path`topics/${topic}/messages`, { ...queryOf(query), cursor: query.cursor, limit: PAGE_COUNT, 'body-max': PREVIEW_BYTES }, signal);
+function find(topic, query, signal, previous, show) {
+  const wanted = isById(query) ? { id: query.q.trim() || query.q } : { ...queryOf(query), cursor: query.cursor };
+  return search(path`topics/${topic}/messages`, { ...wanted, 'body-max': PREVIEW_BYTES }, signal, show);
+}
+
+/** Whether the topic still has all these messages, which a purge, retention or its deletion may have taken. */
+async function hasAll(topic, messages, signal) {
+  if (messages.length === 0) return true;
+  const { items, next } = await get(path`topics/${topic}/partitions`, { limit: PARTITIONS_CHECKED_MAX }, signal);
+  return messages.every(({ partition, broker, offset, stored }) => {
+    const own = items.find((one) => one.partition === partition && one.broker === broker);
+    if (!own) return Boolean(next);
+    const isOfEarlierTopic = Date.parse(stored) < Date.parse(own.oldest);
+    return offset >= own.firstOffset && offset < own.endOffset && !isOfEarlierTopic;
+  });
 }
 
 const newestFirst = (one, other) => Date.parse(other.stored) - Date.parse(one.stored)
   || partitionOf(one).localeCompare(partitionOf(other)) || other.offset - one.offset;
 
 /** Adds the new messages to the previous list. The first call takes the topic's end before it lists, so that there is no gap. */
-async function follow(topic, query, signal, previous) {
+async function follow(topic, query, signal, before, show) {
+  const previous = before && await hasAll(topic, before.items, signal) ? before : null;
   const news = await get(path`topics/${topic}/tail`, { ...filtersOf(query), cursor: previous?.end, limit: LIVE_MAX, 'body-max': PREVIEW_BYTES }, signal);
-  const list = previous || await find(topic, query, signal);
+  const list = previous || await find(topic, query, signal, null, show);
   const all = [...new Map([...list.items, ...news.items].map((message) => [place(message), message])).values()].sort(newestFirst);
   return {
-    ...list, ...(all.length > LIVE_MAX && { next: undefined, paused: false, isCut: true }),
-    items: all.slice(0, LIVE_MAX), undecoded: list.undecoded + (news.undecoded ?? 0), end: news.next, isBehind: news.paused,
+    ...list, ...(all.length > LIVE_MAX && { next: undefined, isCut: true }),
+    items: all.slice(0, LIVE_MAX), undecoded: list.undecoded + (news.undecoded ?? 0), end: news.next, isBehind: news.paused, searchMs: 0,
   };
 }
 
@@ -81,8 +96,8 @@ export const Messages = defineComponent({
     const mayFollow = () => (hasRole('reader') || !props.topic.startsWith('%')) && !isById(shown());
     const isLive = () => Boolean(route.query.live) && mayFollow() && orderOf(shown()) === 'newest' && !shown().offset && !shown().cursor;
     // A shard that was missing has no end yet, so the list begins again when the shard returns.
-    const list = useLoaded(() => [shown(), isLive(), server.missing.join()], async (signal, previous) => {
-      const read = (query) => (isLive() ? follow : find)(props.topic, query, signal, previous);
+    const list = useLoaded(() => [shown(), isLive(), server.missing.join()], async (signal, previous, show) => {
+      const read = (query) => (isLive() ? follow : find)(props.topic, query, signal, previous, show);
       const ofOne = async () => ({ ...await read({ ...shown(), ...FIRST_PARTITION }), isOfOne: true });
       return previous?.isOfOne ? ofOne() : read(shown()).catch((failure) => {
         if (failure.field === 'partition' && failure.value === 'none') return ofOne();
@@ -90,10 +105,13 @@ export const Messages = defineComponent({
       });
     }, { every: () => isLive() && (list.data?.isBehind ? CATCH_UP_MS : LIVE_MS) });
 
+    // A partition that was removed stays readable until it is empty, and the topic's count leaves it out.
+    const partitions = useLoaded(() => props.partitions, (signal) => get(path`topics/${props.topic}/partitions`, { limit: PARTITIONS_LISTED_MAX }, signal));
+
     function tools() {
       const exported = () => queryOf({ ...shown(), ...(list.data?.isOfOne && FIRST_PARTITION) });
       return h('span', { class: 'tools' }, [
-        list.isLoading && h('span', t('Searching…')),
+        list.isLoading && !list.data?.running && h('span', t('Searching…')),
         mayFollow() && h('button', {
           type: 'button', 'aria-pressed': String(isLive()), class: ['small', { primary: isLive() }], title: t('Show new messages as they arrive'),
           onClick: () => change({ live: isLive() ? '' : 1, cursor: '', order: '', offset: '' }),
@@ -118,12 +136,13 @@ export const Messages = defineComponent({
     }
 
     function rangeFilters({ number: partitionNumber, partition, broker }) {
+      const numbered = byNumber(partitions.data?.items ?? []).filter((one) => one.partitionNumber !== undefined);
       return [
         filterField(t('Start time'), 'from', { type: 'datetime-local' }),
         filterField(t('End time'), 'to', { type: 'datetime-local' }),
         partition && !partitionNumber ? filterField(t('Partition'), 'partition', { type: 'number' })
-          : props.partitions > PARTITIONS_LISTED_MAX ? filterField(t('Partition'), 'number', { type: 'number' })
-            : filterChoice(t('Partition'), 'number', [['', t('All')], ...Array.from({ length: props.partitions }, (_, at) => [String(at), number(at)])]),
+          : partitions.data?.next ? filterField(t('Partition'), 'number', { type: 'number' })
+            : filterChoice(t('Partition'), 'number', [['', t('All')], ...numbered.map((one) => [partitionOf(one), partitionOf(one)])]),
         broker && !partitionNumber && filterChoice(t('Broker'), 'broker', [['', t('All')]]),
         (partitionNumber || partition) && filterField(t('Offset'), 'offset', { type: 'number' }),
       ];
@@ -145,7 +164,7 @@ export const Messages = defineComponent({
           h('div', { class: 'list' }, card(t('Messages'), tools(), notices(), ...table(t('Messages'), columns(props.topic), list, {
             key: place, chosen: (message) => place(message) === at, foot: pager(list, limitNotice()),
             none: isFiltered || query.cursor
-              ? empty(query.cursor ? t('No further matches') : t('No matching messages'), null, [
+              ? empty(query.cursor ? t('No further matches') : isById(query) ? t('Message not found') : t('No matching messages'), null, [
                 q && by === 'key' && button(t('Search by ordering key'), () => change({ by: 'ordering-key', cursor: '' })), ' ',
                 button(t('Show all'), () => change({ q: '', from: '', to: '', number: '', partition: '', broker: '', offset: '', cursor: '' })),
               ])
@@ -203,10 +222,25 @@ function origin({ properties }) {
 
 export const loadWhole = (topic, message) => get(path`topics/${topic}/messages/${message.offsetId}`);
 
-/** The details of a message. @param actions replaces the default buttons */
-export function messageView(message, topic, { actions, more = [] } = {}) {
+/** A cell with the beginning of a body, which opens a message that is not in its topic yet. */
+export function pendingBody(topic, message, options) {
+  async function open() {
+    const whole = message.truncated && options.loadAll ? await options.loadAll() : message;
+    ask({ title: topicLabel(topic), isWide: true, more: () => h('div', messageView(whole, topic, { ...options, isPending: true })) });
+  }
+  return h('button', { type: 'button', class: 'body', onClick: open }, mono(preview(message)?.trim() || t('{n} byte{n:s}', { n: message.bodyBytes })));
+}
+
+/**
+ * The details of a message.
+ *
+ * @param actions replaces the default buttons
+ * @param isPending whether the message has no partition and offset yet
+ * @param loadAll loads the message with its whole body; null if nothing can
+ */
+export function messageView(message, topic, { actions, more = [], isPending, loadAll = () => loadWhole(topic, message) } = {}) {
   const [own, noted] = propertiesOf(message);
-  const whole = () => (message.truncated ? loadWhole(topic, message) : message);
+  const whole = () => (message.truncated ? loadAll() : message);
   return [
     h('h2', { class: 'wrap mono' }, keyOf(message) || message.id),
     h('div', { class: 'actions left' }, actions || [
@@ -217,8 +251,8 @@ export function messageView(message, topic, { actions, more = [] } = {}) {
       ...more,
       [t('Stored at'), fullTime(message.stored)],
       [t('Sent at'), [fullTime(message.sent), message.sender && h('span', { class: 'muted' }, ' ' + t('from {address}', { address: message.sender }))]],
-      [t('Partition'), partitionOf(message)],
-      [t('Offset'), number(message.offset)],
+      [t('Partition'), !isPending && partitionOf(message)],
+      [t('Offset'), !isPending && number(message.offset)],
       [t('Broker'), message.broker && mono(message.broker)],
       [t('Original message'), origin(message)],
       [t('Message ID'), keyOf(message) && mono(message.id)],
@@ -228,7 +262,7 @@ export function messageView(message, topic, { actions, more = [] } = {}) {
       [t('Retries'), message.attempts > 0 && number(message.attempts)],
       ...headersOf(message, own).map(([name, value]) => [mono(name), mono(value)]),
     ]),
-    h(Body, { message, loadAll: () => loadWhole(topic, message) }),
+    h(Body, { message, loadAll }),
     noted.length > 0 && h('details', { style: { marginTop: '12px' } }, [
       h('summary', { class: 'muted' }, t('{n} system propert{n:y|ies}', { n: noted.length })),
       facts(noted.map(([name, value]) => [mono(name), mono(value)])),

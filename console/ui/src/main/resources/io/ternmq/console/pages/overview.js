@@ -6,12 +6,13 @@ import { withoutSystemGroups } from '../core/names.js';
 import { change, route, to } from '../core/route.js';
 import { has, hasRole } from '../core/session.js';
 import { bytes, duration, number, percent, rate, t } from '../core/text.js';
-import { button, card, copy, firstProblem, head, link, segmented, tag } from '../parts/basics.js';
+import { button, card, copy, firstProblem, head, link, noneVisible, segmented } from '../parts/basics.js';
 import { Chart, legend, spark } from '../parts/chart.js';
 import { say } from '../parts/dialog.js';
 import { Problems } from '../parts/problems.js';
 import { Storage } from '../parts/storage.js';
 import { table } from '../parts/table.js';
+import { stateOf } from './groups.js';
 import { mayCreate } from './topics.js';
 
 const SPANS = { hour: 3600, day: 86400, month: 30 * 86400 };
@@ -93,16 +94,16 @@ function busiest(topics, flows) {
     ...(has('history') ? [{ title: t('Last hour'), cell: (topic) => spark(flows[topic.name]) }] : []),
     { title: t('Size'), num: true, cell: (topic) => bytes(topic.bytes) },
     { title: t('Lag'), num: true, cell: (topic) => number(topic.waiting) },
-  ], topics, { key: (topic) => topic.name });
+  ], topics, { key: (topic) => topic.name, none: noneVisible(t('No topics')) });
 }
 
 function furthest(groups) {
   return table(t('Groups with the most lag'), [
     { title: t('Group'), class: 'name', cell: (group) => link(group.name, to(['groups', group.name])) },
-    { title: t('Members'), num: true, cell: (group) => (group.members === 0 && group.lagMessages > 0 ? tag(t('no consumers'), 'bad') : number(group.members)) },
+    { title: t('Members'), num: true, cell: (group) => (!group.consumeEnabled || (group.members === 0 && group.lagMessages > 0) ? stateOf(group) : number(group.members)) },
     { title: t('Lag'), num: true, cell: (group) => number(group.lagMessages) },
     { title: t('Lag time'), num: true, cell: (group) => (group.lagMessages > 0 ? duration(group.lagSeconds) : '–') },
-  ], groups, { key: (group) => group.name });
+  ], groups, { key: (group) => group.name, none: noneVisible(t('No groups')) });
 }
 
 function firstSteps() {

@@ -6,7 +6,7 @@ import { useLoaded } from '../core/load.js';
 import { change, route, to } from '../core/route.js';
 import { mayControl } from '../core/session.js';
 import { number, phrase, t, time, zonedTime } from '../core/text.js';
-import { button, card, clock, empty, facts, head, link, mono, problemBox, tag } from '../parts/basics.js';
+import { button, card, clock, empty, facts, head, link, mono, noneVisible, problemBox, tag } from '../parts/basics.js';
 import { act, ask, say } from '../parts/dialog.js';
 import { filterField } from '../parts/filter.js';
 import { keysFrom, messageFields } from '../parts/send.js';
@@ -34,7 +34,7 @@ export const Schedules = defineComponent(() => {
           key: (one) => one.name, chosen: (one) => one.name === at, foot: pager(list),
           none: text
             ? empty(t('No schedules match “{text}”', { text }), null, button(t('Show all'), () => change({ text: '' })))
-            : empty(t('No schedules yet'), t('A schedule sends a message on a cron expression or at a fixed interval.'), mayControl() && button(t('Create schedule'), () => edit(null))),
+            : noneVisible(t('No schedules yet'), t('A schedule sends a message on a cron expression or at a fixed interval.'), mayControl() && button(t('Create schedule'), () => edit(null))),
         }))),
         chosen ? h('section', { class: 'side card detail', 'aria-label': t('Schedule') }, [
           h('p', { class: 'back' }, link('← ' + t('Back to list'), to(route.parts, { ...route.query, at: '' }))),
@@ -100,6 +100,7 @@ function edit(schedule) {
       { name: 'kind', type: 'select', label: t('Trigger'), value: schedule && schedule.every ? 'every' : 'cron', options: [['cron', t('Cron')], ['every', t('Fixed interval')]] },
       { name: 'cron', label: t('Cron expression'), value: schedule ? schedule.cron : '', placeholder: '30 2 * * *', isShown: isCron },
       { name: 'form', type: 'select', label: t('Cron format'), value: (schedule && schedule.form) || 'unix', options: FORMS.map(([value, text]) => [value, t(text)]), isShown: isCron },
+      { name: 'runs', show: ({ cron, form, timeZone }) => h(NextRuns, { key: 'runs', cron, form, timeZone }), isShown: isCron },
       { name: 'timeZone', label: t('Time zone'), value: (schedule && schedule.timeZone) || Intl.DateTimeFormat().resolvedOptions().timeZone, isShown: isCron },
       { name: 'every', label: t('Interval'), value: schedule ? schedule.every : '', placeholder: '10m', needsUnit: true, isShown: (values) => !isCron(values) },
       { name: 'missed', type: 'select', label: t('Runs missed during an outage'), value: schedule ? schedule.missed : 'latest', options: MISSED.map(([value, text]) => [value, t(text)]) },
@@ -107,7 +108,6 @@ function edit(schedule) {
       ...messageFields(schedule, Object.entries(schedule?.properties ?? {})),
       { name: 'orderingKey', label: t('Ordering key'), value: schedule?.orderingKey },
     ],
-    more: (values) => isCron(values) && h(NextRuns, { cron: values.cron, form: values.form, timeZone: values.timeZone }),
     action: schedule ? t('Save') : t('Create'),
     async submit(all, edited) {
       const name = schedule ? schedule.name : all.name;

@@ -3,14 +3,15 @@ import { defineComponent, h } from '../lib/vue.js';
 import { del, get, path, post } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { topicLabel } from '../core/names.js';
-import { keyOf, preview } from '../core/message.js';
+import { keyOf } from '../core/message.js';
 import { change, route, to } from '../core/route.js';
 import { mayControl } from '../core/session.js';
-import { localField, number, t } from '../core/text.js';
-import { button, card, clock, empty, head, link, mono, problemBox, waiting } from '../parts/basics.js';
+import { fullTime, localField, number, t } from '../core/text.js';
+import { button, card, clock, head, link, mono, noneVisible, problemBox, waiting } from '../parts/basics.js';
 import { ask, say } from '../parts/dialog.js';
 import { filterChoice } from '../parts/filter.js';
 import { pager, table } from '../parts/table.js';
+import { pendingBody } from './messages.js';
 
 const LIMITS = [50, 200, 1000];
 
@@ -35,7 +36,7 @@ export const Timed = defineComponent(() => {
       (topics.length > 0 || chosen) && h('div', { class: 'filters' },
         filterChoice(t('Topic'), 'topic', [['', t('All')], ...topics.map(({ topic, count }) => [topic, topicLabel(topic) + ' · ' + number(count)])])),
       card(null, null, ...timedTable(list, {
-        none: empty(t('No delayed messages'), t('Messages sent with a delay appear here until they are delivered.')),
+        none: noneVisible(t('No delayed messages'), t('Messages sent with a delay appear here until they are delivered.')),
         foot: route.query.all ? pager(list, [t('In no particular order'), ' ', button(t('Show the next ones'), () => change({ all: '', cursor: '' }), { isSmall: true })]) : list.data?.truncated && h('div', { class: 'pager' }, [
           h('span', t('Showing the next {n} of {total}', { n: list.data.items.length, total })),
           more && button(t('Show more'), () => change({ limit: more }), { isSmall: true }),
@@ -50,17 +51,25 @@ export const timedTable = (list, options) => table(t('Delayed messages'), [
   { title: t('Deliver at'), class: 'keep', cell: (timed) => clock(timed.deliverAt) },
   { title: t('Topic'), class: 'name', cell: (timed) => link(topicLabel(timed.topic), to(['topics', timed.topic])) },
   { title: t('Key'), class: 'name', cell: (timed) => keyOf(timed.message) && mono(keyOf(timed.message)) },
-  { title: t('Body'), class: 'text', cell: (timed) => mono(preview(timed.message) ?? t('{n} byte{n:s}', { n: timed.message.bodyBytes })) },
-  { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (timed) => mayControl(timed.topic) && (timed.handle ? [
+  { title: t('Body'), class: 'text', cell: (timed) => pendingBody(timed.topic, timed.message, {
+    actions: [actions(timed)],
+    more: [[t('Deliver at'), fullTime(timed.deliverAt)]],
+    loadAll: async () => (await get(path`topics/${timed.topic}/timed-messages/${timed.message.id}`)).message,
+  }) },
+  { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: actions },
+], list, { key: (timed) => timed.handle + timed.message.offsetId, ...options });
+
+function actions(timed) {
+  return mayControl(timed.topic) && (timed.handle ? [
     button(t('Reschedule'), () => move(timed), { isSmall: true }), ' ',
     button(t('Cancel delivery'), () => cancel([timed]), { isSmall: true }),
-  ] : h('span', { class: 'muted' }, t('A delay level cannot be changed'))) },
-], list, { key: (timed) => timed.handle + timed.message.offsetId, ...options });
+  ] : h('span', { class: 'muted' }, t('A delay level cannot be changed')));
+}
 
 function move(timed) {
   ask({
     title: t('Reschedule message'),
-    fields: [{ name: 'deliverAt', type: 'datetime-local', step: 1, label: t('Deliver at'), hint: t('Leave empty to deliver now'), value: localField(new Date(timed.deliverAt)) }],
+    fields: [{ name: 'deliverAt', type: 'datetime-local', step: 1, isFuture: true, label: t('Deliver at'), hint: t('Leave empty to deliver now'), value: localField(new Date(timed.deliverAt)) }],
     action: t('Reschedule'),
     async submit({ deliverAt }) {
       await post(path`timed-messages/${timed.handle}/move`, { deliverAt: deliverAt ? new Date(deliverAt).toISOString() : undefined });

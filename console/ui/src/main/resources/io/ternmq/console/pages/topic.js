@@ -7,7 +7,7 @@ import { byNumber, onlyPartition, partitionOf } from '../core/partition.js';
 import { go, route, to } from '../core/route.js';
 import { has, hasRole, may } from '../core/session.js';
 import { bytes, duration, number, phrase, rate, t } from '../core/text.js';
-import { button, card, clock, facts, head, link, problemBox, tag, waiting } from '../parts/basics.js';
+import { button, card, clock, facts, head, link, noneVisible, problemBox, tag, waiting } from '../parts/basics.js';
 import { Chart } from '../parts/chart.js';
 import { ask, say } from '../parts/dialog.js';
 import { ofBrokers, pager, table } from '../parts/table.js';
@@ -93,7 +93,7 @@ const Consumers = defineComponent({
     return () => {
       const until = Date.now() / 1000;
       return h('div', { class: 'grid two' }, [
-        card(t('Groups'), null, ...table(t('Groups'), columns(), list, { key: (row) => row.group })),
+        card(t('Groups'), null, ...table(t('Groups'), columns(), list, { key: (row) => row.group, none: noneVisible(t('No groups')) })),
         has('history') && card(t('Messages in per second'), t('Last hour'), problemBox(flow.problem, flow.reload), flow.data && h(Chart, { series: [{ name: t('In'), points: flow.data.items }], from: until - 3600, to: until })),
       ]);
     };

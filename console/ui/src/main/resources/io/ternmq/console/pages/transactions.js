@@ -2,13 +2,13 @@
 import { defineComponent, h } from '../lib/vue.js';
 import { get, path, post } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
-import { preview } from '../core/message.js';
 import { to } from '../core/route.js';
 import { has, may, mayControl } from '../core/session.js';
 import { duration, exactDuration, number, t } from '../core/text.js';
-import { button, card, clock, empty, head, link, mono, tag } from '../parts/basics.js';
+import { button, card, clock, head, link, mono, noneVisible, tag } from '../parts/basics.js';
 import { ask, say } from '../parts/dialog.js';
 import { table } from '../parts/table.js';
+import { pendingBody } from './messages.js';
 
 const PARTITIONS_SHOWN = 5;
 
@@ -25,14 +25,14 @@ export const Transactions = defineComponent(() => {
       { title: t('Producer group'), class: 'name', cell: (one) => one.producerGroup },
       { title: t('Checks'), num: true, cell: (one) => number(one.checks) },
       { title: t('Next check'), class: 'keep', cell: (one) => clock(one.nextCheck) },
-      { title: t('Body'), class: 'text', cell: (one) => one.message && mono(preview(one.message) ?? number(one.message.bodyBytes)) },
+      { title: t('Body'), class: 'text', cell: (one) => one.message && pendingBody(one.topic, one.message, { actions: [], loadAll: null }) },
       { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (one) => mayControl(one.topic) && [
         button(t('Commit'), () => decide(one, 'commit'), { isSmall: true }), ' ',
         button(t('Roll back'), () => decide(one, 'rollback'), { isSmall: true }),
       ] },
     ], list, {
       key: (one) => one.id + ' ' + one.broker,
-      none: empty(t('No pending transactions'), t('Transactional messages appear here until the producer commits or rolls back.')),
+      none: noneVisible(t('No pending transactions'), t('Transactional messages appear here until the producer commits or rolls back.')),
     })),
     has('kafka-transactions') && h(KafkaTransactions),
   ];
@@ -66,7 +66,7 @@ export const KafkaTransactions = defineComponent({
         isAnyOpen && h('div', { class: 'pad muted' }, t('Consumers stop at the first record of an open transaction, so their lag can be 0 while messages wait.')),
         ...table(title, columns(), list, {
           key: (one) => one.transactionalId,
-          none: empty(t('No open transactions'), t('The transactions of Kafka’s producers appear here until they commit or abort.')),
+          none: noneVisible(t('No open transactions'), t('The transactions of Kafka’s producers appear here until they commit or abort.')),
         })), { class: { 'above-tabs': props.topic } });
     };
   },

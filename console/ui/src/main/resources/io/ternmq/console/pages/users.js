@@ -17,6 +17,9 @@ const ROLES = {
   admin: [phrase('admin'), phrase('full access')],
 };
 
+/** Grants add to a role, so alone they would understate what the user may do. */
+const roleAccess = (role) => role !== 'application' && h('div', h('b', t('By its role: {access}. Grants do not limit this.', { access: t(ROLES[role][1]) })));
+
 const REFRESH_MS = 5000;
 
 const useQuotas = () => useLoaded(() => 0, (signal) => has('quotas') && get('quotas', {}, signal), { every: REFRESH_MS });
@@ -61,7 +64,7 @@ export const Account = defineComponent(() => {
       button(t('Create token'), () => createToken([{ name }])),
       button(t('Change password'), changePassword),
     ]),
-    card(t('Grants'), null, h('div', { class: 'pad' }, grants.length > 0 ? grants.map(grantSummary) : t(ROLES[role][1]))),
+    card(t('Grants'), null, h('div', { class: 'pad' }, grants.length > 0 ? [roleAccess(role), grants.map(grantSummary)] : t(ROLES[role][1]))),
     ownQuota().length > 0 && quotaCard({ data: { items: ownQuota() } }),
     hasPassword && card(t('API tokens'), null, ...table(t('API tokens'), tokenColumns(), tokens, {
       key: (token) => token.id,
@@ -99,7 +102,7 @@ function columns() {
   return [
     { title: t('Name'), class: 'name', cell: (user) => user.name },
     { title: t('Role'), class: 'keep', cell: (user) => [tag(t(ROLES[user.role][0])), !user.enabled && [' ', tag(t('disabled'), 'warn')]] },
-    { title: t('Grants'), class: 'wrap', cell: rightsSummary },
+    { title: t('Grants'), class: 'wrap', cell: (user) => [user.grants.length > 0 && roleAccess(user.role), rightsSummary(user)] },
     { title: t('Created at'), class: 'keep', cell: (user) => clock(user.createdAt) },
     { title: h('span', { class: 'unseen' }, t('Actions')), class: 'keep num', cell: (user) => [
       button(t('Edit'), () => edit(user), { isSmall: true }), ' ',
@@ -142,8 +145,13 @@ function edit(user, isFirst) {
       ]),
       ...(user ? [{ name: 'enabled', type: 'checkbox', label: t('Enabled'), value: user.enabled }] : []),
     ],
-    more: () => !isFirst && grantForm(grants),
+    more: ({ role }) => !isFirst && [grantForm(grants), grants.length > 0 && roleAccess(role)],
     action: user ? t('Save') : t('Create'),
+    review: ({ password, secret }) => !user && !password && !secret && {
+      id: 'no credentials',
+      show: () => t('Without a password or a secret key, this user can sign in only with an API token, a client certificate or an identity provider.'),
+      action: t('Create without credentials'),
+    },
     async submit(values, edited) {
       if (isFirst) requireRepeated(values);
       const keepsGrants = isFirst || JSON.stringify(grants) === JSON.stringify(user?.grants);

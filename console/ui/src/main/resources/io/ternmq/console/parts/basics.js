@@ -1,5 +1,6 @@
 // Small shared components.
 import { h } from '../lib/vue.js';
+import { hasRole } from '../core/session.js';
 import { fullTime, serverText, t, time } from '../core/text.js';
 
 const SEGMENTS_MAX = 6;
@@ -89,6 +90,9 @@ export function firstProblem(...loaded) {
 export function empty(title, text, action) {
   return h('div', { class: 'empty' }, [h('strong', title), text && h('p', text), action]);
 }
+
+/** Like empty(), for a list that the user's grants may have shortened. */
+export const noneVisible = (title, text, action) => empty(title, hasRole('reader') ? text : t('What you have no grant for is hidden from you.'), action);
 
 /** A placeholder for the first load. */
 export const waiting = () => h('div', { class: 'waiting', role: 'status' }, t('Loading…'));

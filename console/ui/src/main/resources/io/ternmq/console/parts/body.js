@@ -44,7 +44,7 @@ export const Body = defineComponent({
   setup(props) {
     const chosen = ref(null);
 
-    const loadWhole = () => (props.message.truncated || props.message.decodedBody?.truncated ? props.loadAll() : props.message);
+    const loadWhole = () => ((props.message.truncated || props.message.decodedBody?.truncated) && props.loadAll?.()) || props.message;
 
     async function save() {
       const whole = await loadWhole();
@@ -60,16 +60,17 @@ export const Body = defineComponent({
     return () => {
       const { message } = props;
       const views = viewsOf(message, SHOWN_BYTES_MAX, HEX_BYTES_MAX);
+      const isWhole = !message.truncated || Boolean(props.loadAll);
       const [view, , text, isCut] = views.find(([name]) => name === chosen.value) || views[0];
       return h('div', [
         h('div', { class: 'actions left' }, [
           segmented(t('Body format'), views, view, (value) => (chosen.value = value)),
           h('span', { class: 'muted', style: { alignSelf: 'center' } }, bytes(message.bodyBytes)),
-          button(t('Copy'), () => copyWhole(view), { isSmall: true }),
-          button(t('Download'), save, { isSmall: true }),
+          isWhole && button(t('Copy'), () => copyWhole(view), { isSmall: true }),
+          isWhole && button(t('Download'), save, { isSmall: true }),
         ]),
         message.decodedBody && h('p', { class: 'muted wrap', style: { marginTop: '10px' } }, schemaOf(message.decodedBody)),
-        isCut && h('p', { class: 'muted' }, t('The body is truncated. Copy or download it to see the rest.')),
+        isCut && h('p', { class: 'muted' }, isWhole ? t('The body is truncated. Copy or download it to see the rest.') : t('The body is truncated.')),
         message.bodyBytes === 0 ? h('p', { class: 'muted' }, message.binary?.nullBody ? t('The value is null.') : t('The body is empty.'))
           : h('pre', { tabindex: 0, 'aria-label': t('Body'), style: { marginTop: '10px', whiteSpace: view === 'hex' ? 'pre' : undefined } }, text()),
       ]);

@@ -2,6 +2,7 @@
 import { defineComponent, h, nextTick, reactive, ref, shallowRef, watch } from '../lib/vue.js';
 import { refresh } from '../core/api.js';
 import { withEdit, withLineFeeds } from '../core/editing.js';
+import { route } from '../core/route.js';
 import { has } from '../core/session.js';
 import { t } from '../core/text.js';
 import { button, problemBox, problemDetail, problemTitle } from './basics.js';
@@ -15,10 +16,11 @@ let asked = 0;
  * @param title the heading
  * @param text the consequences of the action
  * @param fields {name, label, type, value, hint, options, isRequired, placeholder, isShown(values), needs: a capability,
- *   needsUnit: whether a bare number is rejected, with the placeholder as the example, unit(values): that of a number}
+ *   needsUnit: whether a bare number is rejected, with the placeholder as the example, unit(values): that of a number,
+ *   isFuture: whether a past time is rejected}, or {show(values), isShown(values)} for other content between them
  * @param typed a name that the user must type to confirm
  * @param more(values) renders extra content below the fields
- * @param action the label of the submit button
+ * @param action the label of the submit button; none for a dialog that only shows something
  * @param isDanger whether the action is destructive
  * @param review receives what submit does, and may return {id, show(), action}: a plan that the user must confirm
  *   first, and again if its id has changed by then
@@ -62,6 +64,10 @@ function requireUnit({ label, placeholder }, typed) {
   }
 }
 
+function requireFuture({ label }, typed) {
+  if (new Date(typed) < Date.now()) throw new Error(t('{label}: {typed} (expected: a time in the future, or none for now)', { label, typed: typed.replace('T', ' ') }));
+}
+
 const shownFields = ({ fields = [] }, values) => fields.filter((field) => (!field.needs || has(field.needs)) && (!field.isShown || field.isShown(values)));
 
 /** Closes the dialog and the notification, which the next user must not see. */
@@ -78,6 +84,7 @@ export const Dialog = defineComponent(() => {
   const state = reactive({ typed: '', problem: null, isBusy: false });
   const review = shallowRef(null);
 
+  watch(() => JSON.stringify(route), () => close(open.value)); // it belongs to the page that opened it
   watch(values, () => (review.value = null));
   watch(open, async (dialog) => {
     Object.keys(values).forEach((name) => delete values[name]);
@@ -105,6 +112,7 @@ export const Dialog = defineComponent(() => {
       const changed = (dialog.fields || []).filter(({ name, value }) => String(values[name]) !== String(value ?? ''));
       const [all, edited] = [{ ...values }, Object.fromEntries(changed.map(({ name }) => [name, values[name]]))];
       shownFields(dialog, all).filter(({ name, needsUnit }) => needsUnit && name in edited).forEach((field) => requireUnit(field, all[field.name]));
+      shownFields(dialog, all).filter(({ isFuture }) => isFuture).forEach((field) => requireFuture(field, all[field.name]));
       const confirmed = review.value;
       const plan = await dialog.review?.(all, edited);
       if (open.value !== dialog) return;
@@ -136,7 +144,7 @@ export const Dialog = defineComponent(() => {
       h('form', { onSubmit: submit }, [
         h('h2', { id: 'dialog-title' }, dialog.title),
         dialog.text && h('p', dialog.text),
-        shownFields(dialog, values).map((field) => fieldOf(field, values, state.problem)),
+        shownFields(dialog, values).map((field) => (field.show ? field.show(values) : fieldOf(field, values, state.problem))),
         dialog.more && dialog.more(values),
         dialog.typed && h('label', { class: 'field' }, [
           h('span', t('Type {name} to confirm', { name: dialog.typed })),
@@ -149,8 +157,8 @@ export const Dialog = defineComponent(() => {
           review.value && h('div', { class: 'review', role: 'status' }, review.value.show()),
           problemBox(state.problem),
           h('div', { class: 'actions' }, [
-            button(t('Cancel'), () => close(dialog)),
-            h('button', {
+            button(dialog.action ? t('Cancel') : t('Close'), () => close(dialog)),
+            dialog.action && h('button', {
               type: 'submit', class: dialog.isDanger || review.value ? 'danger' : 'primary', disabled: !mayGo || state.isBusy,
               onClick: (event) => event.detail > 1 && event.preventDefault(), // a double click must not confirm a plan unseen
             }, review.value?.action ?? dialog.action),

@@ -31,6 +31,7 @@ function sender(topic) {
   const where = path`topics/${topic}/messages`;
   let last = {};
   return async (message) => {
+    await get(path`topics/${topic}`); // a send would create a topic that was deleted meanwhile
     const json = JSON.stringify(message);
     if (json !== last.json) last = { json, id: newId() };
     const stored = last.isUnknown && await get(where + '/' + last.id).catch((failure) => {
@@ -65,7 +66,7 @@ export function sendTo(topic, message) {
       { name: 'priority', type: 'number', min: 0, label: t('Priority'), value: message?.properties._SYS_MSG_PRIORITY_ },
       ...others,
       { name: 'headers', type: 'textarea', rows: 2, label: t('Headers'), hint: t('One per line: name=text, name=0x00ff, or only the name for null'), value: headerLines(headers) },
-      { name: 'deliverAt', type: 'datetime-local', step: 1, label: t('Deliver at'), hint: t('Leave empty to deliver now') },
+      { name: 'deliverAt', type: 'datetime-local', step: 1, isFuture: true, label: t('Deliver at'), hint: t('Leave empty to deliver now') },
     ],
     action: t('Send'),
     async submit(values, edited) {
@@ -86,7 +87,7 @@ export function sendTo(topic, message) {
         properties: { ...(message && carriedProperties(message, values.isNull ? null : text)), ...propertiesFrom(values.properties) },
         deliverAt: values.deliverAt ? new Date(values.deliverAt).toISOString() : undefined,
       });
-      say(receipt.handle ? t('Scheduled for delivery') : t('Stored in partition {partition} at offset {offset}', placeOf(receipt)));
+      say(receipt.offset === undefined ? t('Scheduled for delivery') : t('Stored in partition {partition} at offset {offset}', placeOf(receipt)));
     },
   });
 }

@@ -2,7 +2,7 @@
 import { h } from '../lib/vue.js';
 import { change, route } from '../core/route.js';
 import { t } from '../core/text.js';
-import { button, empty, problemBox, waiting } from './basics.js';
+import { bar, button, empty, problemBox, waiting } from './basics.js';
 
 /** The previous page's cursor by cursor, since the API only pages forward. */
 const before = new Map();
@@ -17,27 +17,37 @@ export function table(name, columns, list, { key, chosen, none, sort, foot } = {
   return [
     problemBox(list.problem, list.reload),
     ...searchNotices(list.data),
-    items.length === 0 && list.data.paused ? null : items.length === 0 && !list.data.next ? none || empty(t('No data')) : h('div', { class: 'scroll', tabindex: 0, role: 'region', 'aria-label': name }, h('table', [
+    items.length === 0 && list.data.running ? null : items.length === 0 && !list.data.next ? none || empty(t('No data')) : h('div', { class: 'scroll', tabindex: 0, role: 'region', 'aria-label': name }, h('table', [
       h('caption', { class: 'unseen' }, name),
       h('thead', h('tr', columns.map((column) => head(column, sort)))),
       h('tbody', items.map((row, at) => h('tr', { key: key(row, at), class: { chosen: chosen && chosen(row) } },
         columns.map((column) => h('td', { class: classes(column), 'data-title': titleOf(column) }, [column.cell(row)]))))),
     ])),
     list.data.truncated && !foot && h('p', { class: 'pad muted' }, t('The list is cut off. There may be more.')),
-    foot,
+    !list.data.running && foot,
   ];
 }
 
 /** Says that a search is incomplete, because a short list would otherwise pass for the whole result. */
-function searchNotices({ items, next, paused, undecoded }) {
+function searchNotices({ items, running, undecoded }) {
   return [
-    paused && h('div', { class: 'selection', role: 'status' }, [
-      h('b', t('The search is paused.')),
-      items.length === 0 ? t('It has found nothing so far, but has not examined all messages.') : t('It has not examined all messages.'),
-      button(t('Continue the search'), () => turnForward(next), { kind: 'primary', isSmall: true }),
-    ]),
+    running && searchProgress(running, items.length),
     undecoded > 0 && h('p', { class: 'pad muted' }, t('The search skipped {n} record{n:s} that it could not decode.', { n: undecoded })),
   ];
+}
+
+function searchProgress(running, matches) {
+  const { isPaused, unexamined, most } = running;
+  function toggle() {
+    running.isPaused = !isPaused;
+    if (isPaused) running.resume?.();
+  }
+  return h('div', { class: 'selection', role: 'status' }, [
+    h('b', isPaused ? t('The search is paused.') : t('Searching…')),
+    h('span', t('{n} match{n:es} so far.', { n: matches })),
+    most > 0 && [bar(1 - unexamined / most), h('span', t('About {n} message{n:s} left to examine.', { n: unexamined }))],
+    button(isPaused ? t('Continue the search') : t('Pause'), toggle, { isSmall: true }),
+  ]);
 }
 
 function turn(to) {

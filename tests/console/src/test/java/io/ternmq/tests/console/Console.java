@@ -179,19 +179,30 @@ final class Console implements AutoCloseable {
 
     /** Makes a request of the REST API, which must succeed. */
     ObjectNode rest(String method, String path, String json) {
-        HttpResponse<String> response = HTTP.sendAsync(
-                        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api/v1/" + path))
-                                .header("Content-Type", "application/json")
-                                .method(method, HttpRequest.BodyPublishers.ofString(json))
-                                .build(),
-                        HttpResponse.BodyHandlers.ofString())
-                .join();
+        HttpResponse<String> response = request(method, path, json);
         assertThat(response.statusCode()).as(response.body()).isLessThan(300);
         try {
             return (ObjectNode) Browser.JSON.readTree(response.body().isEmpty() ? "{}" : response.body());
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Makes a request that must be rejected as invalid, and returns the reason. */
+    String rejection(String method, String path, String json) {
+        HttpResponse<String> response = request(method, path, json);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(400);
+        return response.body();
+    }
+
+    private HttpResponse<String> request(String method, String path, String json) {
+        return HTTP.sendAsync(
+                        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/api/v1/" + path))
+                                .header("Content-Type", "application/json")
+                                .method(method, HttpRequest.BodyPublishers.ofString(json))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .join();
     }
 
     /** Returns the queue as an application has it, to be given to {@link #disconnect}. */

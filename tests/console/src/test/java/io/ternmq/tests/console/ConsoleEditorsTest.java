@@ -173,7 +173,7 @@ class ConsoleEditorsTest {
         page.go(console.page("groups/shipping"));
         page.sees("Maximum retries");
         page.click("Edit");
-        page.tick("Consumption enabled");
+        page.tick("Ordered consumption");
         ObjectNode group = console.rest("PUT", "groups/shipping", "{\"retriesMax\": 2}");
         page.click("Save");
         page.sees("Saved shipping");
@@ -181,7 +181,7 @@ class ConsoleEditorsTest {
         ObjectNode saved = console.rest("GET", "topics/prices", "");
         assertThat(saved.get("attributes")).isEqualTo(topic.get("attributes"));
         assertThat(List.of(saved.get("readable"), saved.get("writable"))).noneMatch(JsonNode::asBoolean);
-        assertThat(console.rest("GET", "groups/shipping", "")).isEqualTo(group.put("consumeEnabled", false));
+        assertThat(console.rest("GET", "groups/shipping", "")).isEqualTo(group.put("ordered", true));
     }
 
     @Test

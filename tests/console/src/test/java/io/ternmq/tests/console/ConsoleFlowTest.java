@@ -8,6 +8,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -129,6 +133,76 @@ class ConsoleFlowTest extends FlowScenarios {
     }
 
     @Test
+    void aDelayLevelIsReportedAsADelay() {
+        mq.admin().putTopic("levelled", 1);
+        page.go(console.page("topics/levelled"));
+        page.click("Send message");
+        page.fill("Properties", "DELAY=18");
+        page.click("Send");
+
+        page.sees("Scheduled for delivery");
+        assertThat(console.rest(
+                                "POST",
+                                "topics/levelled/messages",
+                                "{\"body\":\"\",\"properties\": {\"DELAY\": \"18\"}}")
+                        .get("partition")
+                        .asInt())
+                .isZero();
+    }
+
+    @Test
+    void aPurgeCountsNoTransactionMarkers() {
+        mq.admin().putTopic("marked", 1);
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", "127.0.0.1:" + console.kafkaPort(), "transactional.id", "marker");
+        try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+            producer.initTransactions();
+            for (int i = 0; i < 3; i++) {
+                producer.beginTransaction();
+                var _ = producer.send(new ProducerRecord<>("marked", new byte[] {1}));
+                producer.commitTransaction();
+            }
+        }
+        await().atMost(WAIT)
+                .until(() -> console.rest("GET", "topics/marked/partitions", "")
+                                .findValue("endOffset")
+                                .asInt()
+                        >= 5);
+
+        page.go(console.page("topics/marked"));
+        page.click("Purge");
+        page.fill("Type marked to confirm", "marked");
+        page.click("Delete 3 messages");
+
+        page.sees("Purged 3 messages");
+    }
+
+    @Test
+    void theAuditLogHasASettingsOldValue() {
+        console.rest("PUT", "settings/log.retention-time", "{\"value\": \"99d\"}");
+        console.rest("DELETE", "settings/log.retention-time", "");
+
+        page.go(console.page("changes?text=log.retention-time"));
+
+        page.sees("value=99d previous=7d");
+        page.sees("previous=99d");
+    }
+
+    @Test
+    void aCronExpressionHasItsNextRunsBesideIt() {
+        page.size(1280, 800);
+        page.go(console.page("schedules"));
+        page.click("Create schedule");
+        page.fill("Cron expression", "30 2 * * *");
+        page.sees("Next runs: ");
+
+        assertThat(page.eval("""
+                        document.querySelector('dialog [role=status]').getBoundingClientRect().bottom
+                          - document.querySelector('dialog [name=cron]').getBoundingClientRect().bottom""").asInt()).isBetween(0, 120);
+        page.size(1280, 900);
+    }
+
+    @Test
     void anImportShowsWhatItOverwrites() {
         console.rest("PUT", "alerts/rules/imported", "{\"watch\": \"lag-messages\", \"above\": 5}");
         page.go(console.page("settings"));
@@ -154,7 +228,7 @@ class ConsoleFlowTest extends FlowScenarios {
         page.click("Edit");
         page.fill("Webhook URL", "http://127.0.0.1:" + console.port() + "/b");
         page.click("Save");
-        page.sees("Enter the secret again");
+        page.sees("Expected: the secret again");
         page.tick("Remove the secret");
         page.click("Save");
 
@@ -163,6 +237,7 @@ class ConsoleFlowTest extends FlowScenarios {
                         .get("hasSecret")
                         .asBoolean())
                 .isFalse();
+        wasRejected(400);
     }
 
     @Test
@@ -236,7 +311,7 @@ class ConsoleFlowTest extends FlowScenarios {
         }
         page.go(console.page("groups/many"));
         page.sees("1 min 40 s, 2 min 30 s");
-        page.choose("Topic", "many-6 0");
+        page.choose("Topic", "many-6 · lag 0");
         page.sees("Lag on many-6");
 
         page.click("Edit");
@@ -296,9 +371,16 @@ class ConsoleFlowTest extends FlowScenarios {
             page.click("Create user");
             page.fill("Name", "rita");
             page.choose("Role", "reader: read-only access to everything");
+            page.click("Add grant");
+            page.fill("Resource name", "orders");
+            page.click("Create");
+            page.sees("Without a password or a secret key");
             page.fill("Password", "only looks");
+            page.seesNoMore("Without a password or a secret key");
             page.click("Create");
             page.sees("Created rita");
+            page.seesNoMore("Add grant");
+            page.sees("By its role: read-only access to everything. Grants do not limit this.");
             page.click("Sign out");
             page.signIn("rita", "only looks");
             page.sees("Sign out");
@@ -313,7 +395,8 @@ class ConsoleFlowTest extends FlowScenarios {
                     "topics/mail Live")) {
                 page.go(own.page(place.split(" ", 2)[0]));
                 page.sees(place.split(" ", 2)[1]);
-                assertThat(page.eval("[...document.querySelectorAll('main button')].map((one) => one.innerText)"))
+                assertThat(page.eval(
+                                "[...document.querySelectorAll('main button:not(.body)')].map((one) => one.innerText)"))
                         .as(place)
                         .allMatch(label -> label.asText().matches("Live|Export.*"));
             }
@@ -327,10 +410,5 @@ class ConsoleFlowTest extends FlowScenarios {
                 .at("/items/0/lease")
                 .asText();
         console.rest("POST", "leases/" + lease + "/give-back", "");
-    }
-
-    private void wasRejected(int status) {
-        assertThat(page.complaints()).isNotEmpty().allMatch(complaint -> complaint.contains("status of " + status));
-        page.leave();
     }
 }

@@ -71,6 +71,8 @@ class ConsoleOperationsTest {
         shop.failToMail();
         page.go(console.page("backups"));
         page.click("Back up now");
+        page.sees("The server writes a backup to");
+        assertThat(page.text()).doesNotContain("Set backup.destination");
         page.click("Back up");
         page.sees("failed");
         page.go(console.page("changes?text=Backup+Failed"));

@@ -530,9 +530,10 @@ abstract class ConsoleScenarios {
             page.fill("Resource name", "orders*");
             page.tick("Receive");
             page.click("Create");
+            page.click("Create without credentials");
             page.sees("Select at least one permission for orders*.");
             page.tick("Send");
-            page.click("Create");
+            page.click("Create without credentials");
             page.sees("Topic orders* Send");
             page.click("Create token");
             page.click("Create");
@@ -550,6 +551,13 @@ abstract class ConsoleScenarios {
             try (Shop programs = new Shop(own)) {
                 programs.sell(2);
                 programs.failToMail();
+                try (var receiver = programs.mq()
+                        .receiver("archive", "mail")
+                        .startAt(StartAt.EARLIEST)
+                        .open()) {
+                    Duration wait = Duration.ofSeconds(WAIT_S_MAX);
+                    receiver.receive(1, wait, wait).getFirst().ack();
+                }
             }
             page.go(own.page("users"));
             page.click("Create administrator");
@@ -586,6 +594,8 @@ abstract class ConsoleScenarios {
             page.click("mail");
             page.clickInRow("order-88105");
             page.sees("order-paid");
+            page.click("Trace");
+            page.sees("Groups for which you have no grant are hidden from you");
             page.click("Groups");
             page.click("mailer");
             page.click("7 dead letters");

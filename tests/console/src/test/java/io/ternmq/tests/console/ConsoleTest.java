@@ -56,11 +56,8 @@ class ConsoleTest extends ConsoleScenarios {
                     .until(() -> page.eval("document.querySelector('td[data-title=Owner]')?.innerText")
                             .asText()
                             .startsWith("scale-7\n"));
-            page.click("Edit");
-            page.sees("Consumption enabled");
+            page.sees("Pause for…");
             assertThat(page.text()).contains("classic", "range").doesNotContain("Maximum retries", "Retry delays");
-            page.click("Save");
-            page.sees("Saved weighing");
 
             page.go(console.page("clients"));
             await().atMost(Duration.ofSeconds(WAIT_S_MAX))

@@ -15,14 +15,16 @@ import org.junit.jupiter.api.io.TempDir;
 class DecodedRecordsTest {
     private static final String MARKUP = "<img src=x>";
 
-    /** A real pause takes millions of messages, so the clock runs fast, and the first response is a paused one. */
+    /** A long search takes millions of messages, so the responses are paused ones until the test lets them end. */
     private static final String PAUSE_EARLY = """
-            { let now = Date.now(); Date.now = () => (now += 10000);
-              const real = fetch;
+            { const real = fetch;
+              let isFirst = true;
               window.fetch = async (url, options) => {
-                if (!String(url).includes('text=') || String(url).includes('cursor=')) return real(url, options);
-                const { next } = await (await real('api/v1/topics/orders/messages?limit=1')).json();
-                return Response.json({ items: [], next, paused: true });
+                if (!String(url).includes('text=') || window.mayEnd) return real(url, options);
+                const { items, next } = await (await real('api/v1/topics/orders/messages?limit=1')).json();
+                const page = { items: isFirst ? items : [], next, paused: true, unexamined: 2 };
+                isFirst = false;
+                return Response.json(page);
               }; }""";
 
     @Test
@@ -59,12 +61,18 @@ class DecodedRecordsTest {
 
             page.eval(PAUSE_EARLY);
             page.choose("Search by", "Body contains");
+            page.sees("About 2 messages left to examine.");
+            page.click("Pause");
             page.sees("The search is paused.");
             page.click("中文");
-            page.sees("目前没有结果，但尚未检查完所有消息。");
+            page.sees("目前有 1 条结果。");
             page.sees("Avro，Schema 1");
+            page.eval("window.mayEnd = true");
             page.click("继续搜索");
-            page.sees("没有更多符合条件的结果");
+            page.seesNoMore("目前有 1 条结果。");
+            assertThat(page.eval("document.querySelectorAll('td a.body').length")
+                            .asInt())
+                    .isOne();
             assertThat(page.complaints()).isEmpty();
             page.close();
         }

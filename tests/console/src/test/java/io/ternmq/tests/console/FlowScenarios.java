@@ -1,14 +1,17 @@
 package io.ternmq.tests.console;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.ternmq.Message;
 import io.ternmq.Retry;
 import io.ternmq.StartAt;
 import io.ternmq.TernMQ;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -168,7 +171,7 @@ abstract class FlowScenarios {
                 .start();
         try (consumer;
                 var producer = new Producer(mq, "failing")) {
-            await().atMost(WAIT).ignoreExceptions().until(() -> deadLetterCount() > 1);
+            await().atMost(WAIT).ignoreExceptions().until(() -> deadLetterCount("failer") > 1);
             page.go(console.page("dead-letters?group=failer&error=malformed"));
             page.sees("Show only these");
             page.click("Discard all");
@@ -192,7 +195,7 @@ abstract class FlowScenarios {
 
             page.sees("Deleted " + purged + " messages");
             int left = producer.stop() - purged;
-            await().atMost(WAIT).until(() -> deadLetterCount() == left);
+            await().atMost(WAIT).until(() -> deadLetterCount("failer") == left);
             consumer.close();
 
             page.eval("location.reload()");
@@ -213,13 +216,264 @@ abstract class FlowScenarios {
         }
     }
 
-    private void arriveMore() {
-        int before = deadLetterCount();
-        await().atMost(WAIT).until(() -> deadLetterCount() >= before + 10);
+    @Test
+    void aDelayedMessageIsReadWholeAndNotRescheduledIntoThePast() {
+        mq.admin().putTopic("reminders", 2);
+        String id = mq.send(Message.to("reminders")
+                        .property("region", "north")
+                        .delay(Duration.ofHours(1))
+                        .body("please pay " + "x".repeat(5_000) + " at once"))
+                .id();
+        page.go(console.page("timed?topic=reminders"));
+
+        page.click("please pay");
+        page.sees("x at once");
+        assertThat(dialogText()).contains(id, "region", "north").doesNotContain("Offset");
+        page.click("Reschedule");
+        deliverAt("2020-01-01T12:00");
+        page.click("Reschedule");
+        page.sees("Deliver at: 2020-01-01 12:00 (expected: a time in the future");
+        String handle = console.rest("GET", "timed-messages?topic=reminders", "")
+                .findValue("handle")
+                .asText();
+        assertThat(console.rejection(
+                        "POST",
+                        "timed-messages/" + URLEncoder.encode(handle, UTF_8) + "/move",
+                        "{\"deliverAt\": \"2020-01-01T12:00:00Z\"}"))
+                .contains("deliverAt: 2020-01-01T12:00:00Z");
+
+        deliverAt("");
+        page.click("Reschedule");
+        page.sees("Delivered");
+        try (var receiver =
+                mq.receiver("reminder", "reminders").startAt(StartAt.EARLIEST).open()) {
+            assertThat(receiver.receive(1, WAIT, WAIT).getFirst().message().properties())
+                    .containsOnlyKeys("region");
+        }
     }
 
-    private int deadLetterCount() {
-        return console.rest("GET", "groups/failer", "").get("deadLetters").asInt();
+    private void deliverAt(String localTime) {
+        page.sees("Leave empty to deliver now");
+        page.eval("{ const field = document.querySelector('dialog [name=deliverAt]'); field.value = "
+                + Page.quoted(localTime) + "; field.dispatchEvent(new Event('input')); }");
+    }
+
+    private String dialogText() {
+        return page.eval("document.querySelector('dialog[open]')?.innerText ?? ''")
+                .asText();
+    }
+
+    @Test
+    void aCopyKeepsItsSendersPropertiesAndCreatesNoDeletedTopic() {
+        // A database queue rejects the names that RocketMQ reserves.
+        List<String> names =
+                setup().isDatabase() ? List.of("TERN_ORDER", "kind") : List.of("CORRELATION_ID", "MSG_TYPE");
+        String message = """
+                {"body": "original", "properties": {"%s": "c-7", "%s": "order"}}""".formatted(names.get(0), names.get(1));
+        String id = console.rest("POST", "topics/copied/messages", message)
+                .get("id")
+                .asText();
+        page.go(console.page("topics/copied"));
+        page.clickInRow("original");
+        page.click("Edit and resend");
+        page.click("Send");
+        page.sees("Stored in partition");
+        console.rest("POST", "topics/copied/messages/" + id + "/resend", "{}");
+
+        JsonNode copies = console.rest("GET", "topics/copied/messages", "");
+        assertThat(copies.findValuesAsText(names.get(0))).containsExactly("c-7", "c-7", "c-7");
+        assertThat(copies.findValuesAsText(names.get(1))).containsExactly("order", "order", "order");
+
+        page.click("Send message");
+        page.sees("Send to copied");
+        page.eval("history.back()");
+        page.seesNoMore("Send to copied");
+
+        page.click("Send message");
+        page.sees("Send to copied");
+        mq.admin().deleteTopic("copied");
+        page.click("Send");
+        await().atMost(WAIT)
+                .until(() -> page.eval("document.querySelector('dialog .problem')?.innerText")
+                        .asText()
+                        .contains("copied"));
+        assertThat(mq.admin().topic("copied")).isEmpty();
+        wasRejected(404);
+    }
+
+    @Test
+    void namesAndValuesThatCannotBeMeantAreRejected() {
+        page.go(console.page("groups"));
+        page.click("Create group");
+        page.fill("Name", "spaced ");
+        page.click("Create");
+        page.sees("no space at its start or end");
+        page.go(console.page("alerts?tab=silences"));
+        page.click("Create silence");
+        page.fill("Rule", "no-such-rule");
+        page.click("Silence");
+        page.sees("rule: no-such-rule");
+        wasRejected(400);
+
+        assertThat(console.rejection("POST", "topics", "{\"name\": \"..\"}")).contains("name: '..'");
+        assertThat(console.rejection("PUT", "alerts/rules/full", "{\"watch\": \"disk\", \"above\": 150}"))
+                .contains("above: 150");
+        assertThat(console.rejection("PUT", "alerts/rules/full", "{\"watch\": \"disk\", \"of\": [\"billing\"]}"))
+                .contains("of: billing");
+        String channel = "{\"name\": \"moved\", \"kind\": \"webhook\", \"enabled\": false, \"url\": \"http://127.0.0.1:"
+                + console.port() + "/";
+        console.rest("PUT", "alerts/channels/moved", channel + "old\", \"secret\": \"s3cret\"}");
+        assertThat(console.rejection(
+                        "POST", "definitions/apply?preview=true", "{\"alertChannels\": [" + channel + "new\"}]}"))
+                .contains("secret: missing");
+        console.rest("DELETE", "alerts/channels/moved", "");
+    }
+
+    @Test
+    void deadLettersAreSelectedByTheirExactErrorAndCountedAsTheyAre() {
+        mq.admin().putTopic("charges", 2);
+        mq.send(List.of(Message.to("charges").key("c0").body("timeout after charging")));
+        for (int i = 1; i <= 4; i++) {
+            mq.send(Message.to("charges").key("c" + i).body("timeout"));
+        }
+        try (var _ = mq.consumer("charger")
+                .startAt(StartAt.EARLIEST)
+                .retry(Retry.every(Duration.ofMillis(10)).attempts(1))
+                .on("charges", message -> {
+                    throw new IllegalStateException(message.text());
+                })
+                .start()) {
+            await().atMost(WAIT).ignoreExceptions().until(() -> deadLetterCount("charger") == 5);
+        }
+        page.go(console.page("dead-letters?group=charger"));
+        page.click("Show only these");
+        page.sees("Retry all (4)");
+        page.seesNoMore("after charging");
+
+        page.clickInRow("c1");
+        page.click("Edit and retry");
+        page.click("Retry");
+        page.sees("charger · 4 unresolved");
+        page.sees("Resolved\nyes");
+        page.click("Edit and retry");
+        page.sees("1 is resolved already, and will be sent again.");
+        page.click("Cancel");
+
+        List.of("c1", "c2", "c3", "c4").forEach(key -> page.tick("Select " + key));
+        page.eval(
+                "[...document.querySelectorAll('.selection button')].find((one) => one.innerText === 'Discard').click()");
+        page.sees("1 more is resolved already.");
+        page.click("Discard 3 messages");
+        page.sees("3 of 3 resolved");
+        page.go(console.page("groups/charger"));
+        page.sees("1 dead letter to resolve");
+
+        assertThat(console.rest("GET", "groups/charger/dead-letters?left=true&limit=2", "")
+                        .findValuesAsText("key"))
+                .containsExactly("c0");
+        page.go(console.page("dead-letters?group=charger&left=true"));
+        page.sees("after charging");
+        page.seesNoMore("Searching…");
+        assertThat(page.text()).doesNotContain("The search is paused");
+    }
+
+    @Test
+    void aGroupIsPausedAndResumedAndGetsNoForecastMeanwhile() {
+        mq.admin().putTopic("halted", 2);
+        mq.send(Collections.nCopies(3, Message.to("halted").body("x")));
+        try (var receiver =
+                mq.receiver("halter", "halted").startAt(StartAt.EARLIEST).open()) {
+            receiver.receive(1, WAIT, WAIT).getFirst().ack();
+        }
+        page.go(console.page("groups/halter"));
+
+        page.click("Pause for…");
+        page.fill("Duration", "2h");
+        page.click("Pause");
+        page.sees("paused until ");
+        page.sees("Not while it is paused.");
+        assertThat(page.text()).doesNotContain("paused.until-ms", "Start a consumer");
+        page.click("Resume");
+        page.seesNoMore("paused until ");
+        page.click("Pause");
+        page.sees("Resume\n");
+
+        page.go(console.page("changes?text=group+pause"));
+        page.sees("duration ms=7200000");
+    }
+
+    @Test
+    void liveDropsWhatAPurgeOrADeletionHasTaken() {
+        mq.admin().putTopic("fleeting", 1);
+        mq.send(Message.to("fleeting").body("purged"));
+        page.go(console.page("topics/fleeting?live=1"));
+        await().atMost(WAIT).until(() -> bodies().equals(List.of("purged")));
+
+        mq.admin().purgeTopic("fleeting");
+        page.sees("The topic is empty");
+        mq.send(Message.to("fleeting").body("deleted"));
+        await().atMost(WAIT).until(() -> bodies().equals(List.of("deleted")));
+
+        mq.admin().deleteTopic("fleeting");
+        mq.admin().putTopic("fleeting", 1);
+        console.rest("POST", "topics/fleeting/messages", "{\"body\": \"new\"}");
+        await().atMost(WAIT).until(() -> bodies().equals(List.of("new")));
+        page.complaints().removeIf(complaint -> complaint.contains("status of 404")); // while there was no topic
+    }
+
+    @Test
+    void aSearchFinishesByItselfAndEveryPartitionWithMessagesCanBeChosen() {
+        mq.admin().putTopic("haystack", 3);
+        for (int first = 0; first < 40_000; first += 5_000) {
+            mq.send(IntStream.range(first, first + 5_000)
+                    .mapToObj(n -> Message.to("haystack").body(Producer.body(n)))
+                    .toList());
+        }
+        page.go(console.page("topics/haystack?by=field&q=n%3D7"));
+        await().atMost(WAIT).until(() -> bodies().equals(List.of(Producer.body(7))));
+        page.seesNoMore("Searching…");
+        assertThat(bodies()).containsExactly(Producer.body(7));
+        assertThat(page.eval(
+                                "performance.getEntriesByType('resource').filter(({ name }) => name.includes('field=')).length")
+                        .asInt())
+                .isBetween(1, 10);
+        assertThat(console.rest("GET", "topics/haystack/messages?field=n%3D7", "")
+                        .path("unexamined")
+                        .asInt())
+                .isBetween(1, 39_999);
+
+        for (String id : List.of("+", "export")) {
+            page.go(console.page("topics/haystack?by=field&q=n%3D39999"));
+            page.sees(Producer.body(39_999));
+            page.go(console.page("topics/haystack?by=id&q=" + id));
+            page.sees("Message not found");
+        }
+
+        mq.admin().putTopic("shrunk", 3);
+        for (int i = 0; i < 30; i++) {
+            mq.send(Message.to("shrunk").key("k" + i).body("x"));
+        }
+        console.rest("PUT", "topics/shrunk", "{\"totalPartitions\": 2}");
+        page.go(console.page("topics/shrunk"));
+        page.sees("k29");
+        page.choose("Partition", "2");
+        await().atMost(WAIT).until(() -> !bodies().isEmpty() && bodies().size() < 30);
+        assertThat(page.text()).contains("2 : 0");
+    }
+
+    void wasRejected(int status) {
+        await().atMost(WAIT).until(() -> !page.complaints().isEmpty());
+        assertThat(page.complaints()).allMatch(complaint -> complaint.contains("status of " + status));
+        page.leave();
+    }
+
+    private void arriveMore() {
+        int before = deadLetterCount("failer");
+        await().atMost(WAIT).until(() -> deadLetterCount("failer") >= before + 10);
+    }
+
+    private int deadLetterCount(String group) {
+        return console.rest("GET", "groups/" + group, "").get("deadLetters").asInt();
     }
 
     List<String> bodies() {
