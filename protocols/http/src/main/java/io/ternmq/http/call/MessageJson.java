@@ -92,6 +92,7 @@ public record MessageJson(
     private static boolean isCopied(String name) {
         return (ReservedProperties.isContent(name) || name.equals(PropertyNames.LITE_TOPIC))
                 && !ResentProperties.isRemoved(name)
+                && !name.equals(PropertyNames.BORN_HOST) // another host sends the copy
                 && !IN_FIELDS.contains(name)
                 && !BinaryFields.isProperty(name);
     }

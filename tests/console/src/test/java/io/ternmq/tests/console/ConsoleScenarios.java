@@ -556,7 +556,9 @@ abstract class ConsoleScenarios {
                         .startAt(StartAt.EARLIEST)
                         .open()) {
                     Duration wait = Duration.ofSeconds(WAIT_S_MAX);
-                    receiver.receive(1, wait, wait).getFirst().ack();
+                    for (int i = 0; i < 7; i++) { // so that every shard knows the group
+                        receiver.receive(1, wait, wait).getFirst().ack();
+                    }
                 }
             }
             page.go(own.page("users"));

@@ -394,6 +394,7 @@ abstract class FlowScenarios {
         page.sees("Not while it is paused.");
         assertThat(page.text()).doesNotContain("paused.until-ms", "Start a consumer");
         page.click("Resume");
+        page.sees("Resumed halter");
         page.seesNoMore("paused until ");
         page.click("Pause");
         page.sees("Resume\n");
