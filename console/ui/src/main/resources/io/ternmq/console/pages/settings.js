@@ -78,8 +78,8 @@ function edit(one) {
     review: (values, { value }) => reviewOf(one, value),
     async submit(values, { value }) {
       if (value === undefined) return; // saving would turn the configured value into an override
-      const saved = await put(path`settings/${one.key}`, { value });
-      say(saved.warning ?? t('Saved {name}', { name: one.key }));
+      await put(path`settings/${one.key}`, { value });
+      say(t('Saved {name}', { name: one.key }));
     },
   });
 }

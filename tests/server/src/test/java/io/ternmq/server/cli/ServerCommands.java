@@ -29,7 +29,7 @@ final class ServerCommands {
         assertThat(run(commandLine)).as(commandLine).isEqualTo(ExitStatus.USAGE);
     }
 
-    private int run(String commandLine, String... more) {
+    int run(String commandLine, String... more) {
         return tern.run(Stream.of(
                         Stream.of(commandLine.split(" ", -1)),
                         Stream.of(more),

@@ -182,7 +182,7 @@ class TeamDefinitionsTest {
         as("shop", "topic list");
         tern.succeed("user rotate tracking " + line("--overlap 1s --secret-file new --credentials admin.credentials"));
         String oldLogin = line("topic list --credentials tracking.credentials");
-        await().atMost(Duration.ofMinutes(1)).until(() -> tern.run(oldLogin.split(" ", -1)) != 0);
+        await().atMost(Duration.ofMinutes(1)).until(() -> tern.run(oldLogin) != 0);
         write("secrets/shop", "the-new-secret-of-shop\n");
         assertThat(as("admin", "apply platform.yaml"))
                 .contains("user tracking", "a rotation has replaced", "nothing to change");
