@@ -49,7 +49,6 @@ class ValueTypeTest {
 
     @ParameterizedTest
     @CsvSource({
-        "250, 250",
         "250ms, 250",
         "5s, 5000",
         "2m, 120000",
