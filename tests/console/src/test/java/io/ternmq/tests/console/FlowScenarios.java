@@ -71,7 +71,7 @@ abstract class FlowScenarios {
         mq.admin().putTopic("ticks", 4);
         try (var producer = new Producer(mq, "ticks")) {
             page.go(console.page("topics/ticks"));
-            page.sees(Producer.body(0));
+            page.sees("{\"n\":"); // the first message may already have left the page
             producer.sendsMore();
             page.click("Live");
             producer.sendsMore();
