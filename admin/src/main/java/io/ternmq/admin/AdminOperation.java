@@ -53,4 +53,10 @@ public record AdminOperation(String name, Method area, Method method) {
     public boolean isRead() {
         return audited() == null && requiredRole() != Role.OPERATOR;
     }
+
+    /** Returns whether a client may repeat the operation when its response was lost. */
+    public boolean isIdempotent() {
+        Audited audited = audited();
+        return audited == null ? isRead() : audited.idempotent();
+    }
 }

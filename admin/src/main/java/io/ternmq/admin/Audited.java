@@ -23,6 +23,9 @@ public @interface Audited {
     /** The name under which the result appears in the audit entry; {@code *} for a {@link Result}; empty for none. */
     String result() default "";
 
+    /** Whether a second call changes nothing more, so that a client may repeat a call whose response was lost. */
+    boolean idempotent() default false;
+
     /** A result with the real counts of a change, and the old values that are needed to undo it. */
     interface Result {
         Map<String, String> auditDetails();

@@ -44,10 +44,10 @@ public interface ClusterAdmin {
      * afterwards. Every node must be running, and support the level. Safe to repeat.
      *
      * @param level from the current level to {@link UpgradeStatus#newestLevel}
-     * @return false if the level had been raised already
+     * @return false if the level had been raised already, possibly by an attempt whose response was lost
      */
     @Requires(Role.ADMIN)
-    @Audited(value = "upgrade finalize", parameters = "level")
+    @Audited(value = "upgrade finalize", parameters = "level", idempotent = true)
     boolean finalizeUpgrade(int level);
 
     /**

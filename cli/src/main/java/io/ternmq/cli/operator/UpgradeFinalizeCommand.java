@@ -35,7 +35,7 @@ final class UpgradeFinalizeCommand extends LeafCommand {
         return server.administer(context, admin -> {
             UpgradeStatus status = admin.cluster().upgradeStatus();
             int wanted = level != null ? level : status.newestLevel();
-            boolean isChanged = admin.cluster().finalizeUpgrade(wanted);
+            boolean isChanged = admin.cluster().finalizeUpgrade(wanted) || status.level() < wanted;
             return printResult(
                     Map.of("level", wanted, "changed", isChanged),
                     (isChanged ? "finalized" : "nothing to change") + ": the feature level is " + wanted

@@ -243,8 +243,13 @@ class ReleasedFeaturesTest {
                 String.join(",", PORTS.stream().map(port -> "127.0.0.1:" + port).toList());
         List<FutureTask<ClusteredServer>> starts = new ArrayList<>();
         for (int node = 0; node < PORTS.size(); node++) {
-            ServerConfig settings =
-                    settings("" + node, node, "cluster.nodes=" + nodes, "cluster.shards=" + number("shards"));
+            ServerConfig settings = settings(
+                    "" + node,
+                    node,
+                    "cluster.nodes=" + nodes,
+                    "cluster.shards=" + number("shards"),
+                    "cluster.election-timeout=5s", // the nodes share a busy JVM with other tests
+                    "cluster.balance-delay=1h");
             starts.add(new FutureTask<>(() -> ClusteredServer.start(settings)));
             new Thread(starts.get(node), "start-" + node).start();
         }

@@ -52,7 +52,8 @@ final class ReleasedServer implements AutoCloseable {
         unzip(FIXTURES.resolve(fixture + ".zip"), data);
         server = tern("server --port " + PORT + " --set mqtt.port=" + (PORT - 4)
                 + " --set log.segment-size=1MiB --set log.retention-time=3650d --set transaction.check-interval=1d"
-                + (fixture.endsWith("cluster") ? " --set cluster.shards=3 --cluster " + ADDRESS : ""));
+                + (fixture.endsWith("cluster") ? " --set cluster.shards=3 --cluster " + ADDRESS : "")
+                + " --set cluster.election-timeout=5s");
         server.command().addAll(List.of("--data", data.toString()));
         server.command().addAll(0, launcher);
         process = server.redirectErrorStream(true)

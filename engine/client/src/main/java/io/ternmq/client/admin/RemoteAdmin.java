@@ -1,11 +1,13 @@
 package io.ternmq.client.admin;
 
+import io.ternmq.TernMQException;
 import io.ternmq.admin.AdminAreas;
 import io.ternmq.admin.AdminCall;
 import io.ternmq.admin.AdminException;
 import io.ternmq.admin.Capability;
 import io.ternmq.admin.ForwardingAdmin;
 import io.ternmq.admin.ServerAdmin;
+import io.ternmq.client.wire.WireErrors;
 import io.ternmq.protocol.codec.RecordCodec;
 import io.ternmq.protocol.remoting.AdminCallRequest;
 import io.ternmq.protocol.remoting.AdminCallResponse;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RemoteAdmin extends ForwardingAdmin implements ServerAdmin {
     private static final String ALL_SHARDS = "";
+    private static final int ATTEMPTS_MAX = 3;
 
     private final AdminChannel channel;
     private final String who;
@@ -53,15 +56,17 @@ public final class RemoteAdmin extends ForwardingAdmin implements ServerAdmin {
         List<byte[]> arguments =
                 call.arguments().stream().map(RecordCodec::encode).toList();
         var request = new AdminCallRequest(call.operation().name(), broker, who, arguments);
-        AdminCallResponse response = send(request, call.operation().audited() != null);
+        AdminCallResponse response = send(
+                request, call.operation().audited() != null, call.operation().isIdempotent());
         Method method = call.operation().method();
         return method.getReturnType() == void.class
                 ? null
                 : RecordCodec.decode(response.result(), method.getGenericReturnType());
     }
 
-    private AdminCallResponse send(AdminCallRequest request, boolean isChange) {
-        var response = RecordCodec.decode(channel.call(RecordCodec.encode(request), isChange), AdminCallResponse.class);
+    private AdminCallResponse send(AdminCallRequest request, boolean isChange, boolean isIdempotent) {
+        byte[] bytes = call(RecordCodec.encode(request), isChange, isIdempotent ? ATTEMPTS_MAX : 1);
+        var response = RecordCodec.decode(bytes, AdminCallResponse.class);
         lastResponse = response;
         missingShards.addAll(response.missingShards());
         AdminCallResponse.Rejection rejection = response.rejection();
@@ -72,12 +77,31 @@ public final class RemoteAdmin extends ForwardingAdmin implements ServerAdmin {
         return response;
     }
 
+    /** A node closes its connections when the leader changes, and holds a new one until there is another leader. */
+    private byte[] call(byte[] request, boolean isChange, int attempts) {
+        try {
+            return channel.call(request, isChange);
+        } catch (TernMQException first) {
+            if (attempts == 1 || !WireErrors.isClosedByServer(first)) {
+                throw first;
+            }
+            try {
+                return call(request, isChange, attempts - 1);
+            } catch (TernMQException later) {
+                first.addSuppressed(later); // the first attempt may have taken effect, whatever the later one says
+                throw first;
+            }
+        }
+    }
+
     /**
      * Returns the server's capabilities and shards. Every response carries them, so a separate request is sent only if
      * no response has been received yet.
      */
     private AdminCallResponse description() {
-        return lastResponse != null ? lastResponse : send(new AdminCallRequest("", ALL_SHARDS, who, List.of()), false);
+        return lastResponse != null
+                ? lastResponse
+                : send(new AdminCallRequest("", ALL_SHARDS, who, List.of()), false, true);
     }
 
     @Override

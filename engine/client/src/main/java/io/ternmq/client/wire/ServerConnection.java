@@ -70,7 +70,7 @@ public final class ServerConnection {
     private static final long HALF_CLOSE_MS_MAX = 1_000;
 
     private static final long NOT_STALLED = -1;
-    private static final String CLOSED_BY_SERVER = "closed the connection";
+    static final String CLOSED_BY_SERVER = "closed the connection";
 
     private final ConnectionContext context;
     private final HostPort address;

@@ -68,6 +68,11 @@ public final class WireErrors {
                 && String.valueOf(response.remark()).startsWith("token: expired");
     }
 
+    /** Returns whether the server closed the connection before it responded. */
+    public static boolean isClosedByServer(TernMQException failure) {
+        return String.valueOf(failure.getMessage()).endsWith(ServerConnection.CLOSED_BY_SERVER);
+    }
+
     /** RocketMQ's brokers append a stack trace to the remark. */
     private static String firstLine(@Nullable String remark) {
         return remark == null

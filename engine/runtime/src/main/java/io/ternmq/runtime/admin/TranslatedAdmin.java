@@ -458,8 +458,10 @@ public final class TranslatedAdmin implements Admin {
 
     @Override
     public boolean finalizeUpgrade() {
-        return calls.read(admin ->
-                admin.cluster().finalizeUpgrade(admin.cluster().upgradeStatus().newestLevel()));
+        return calls.read(admin -> {
+            var before = admin.cluster().upgradeStatus();
+            return admin.cluster().finalizeUpgrade(before.newestLevel()) || before.level() < before.newestLevel();
+        });
     }
 
     @Override
