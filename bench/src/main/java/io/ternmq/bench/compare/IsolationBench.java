@@ -2,7 +2,6 @@ package io.ternmq.bench.compare;
 
 import io.ternmq.bench.isolation.KafkaCapacity;
 import io.ternmq.bench.isolation.PacedKafkaClient;
-import io.ternmq.bench.isolation.PacedNatsClient;
 import io.ternmq.bench.measure.JsonLine;
 import io.ternmq.bench.measure.Options;
 import io.ternmq.bench.measure.PacedClient;
@@ -17,17 +16,16 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Measures how much state of Kafka's clients fits into a heap of 256 MB, and what paced traffic costs, beside Kafka,
- * Mosquitto and NATS JetStream. Takes {@code --tern DIR --kafka DIR --work DIR} and the options in
+ * Measures how much state of Kafka's clients fits into a heap of 256 MB, and what paced traffic costs, beside Kafka
+ * and Mosquitto. Takes {@code --tern DIR --kafka DIR --work DIR} and the options in
  * {@code bench/README.md}.
  */
 public final class IsolationBench {
     private static final List<String> PARTS = List.of("producers", "offsets", "devices", "records");
-    private static final List<String> SERVERS = List.of("ternmq", "kafka", "mosquitto", "nats");
+    private static final List<String> SERVERS = List.of("ternmq", "kafka", "mosquitto");
     private static final String HEAP = "256m";
     private static final String KAFKA_ADDRESS = "127.0.0.1:" + Ports.KAFKA;
     private static final String KAFKA_FSYNC = "no";
-    private static final int NATS_PORT = 4_222;
     private static final long WARM_UP_WITHOUT_JIT_MS = 3_000;
 
     /** By default, the buffer of Kafka's cleaner would take half of this heap, and a pause would fence its broker. */
@@ -41,7 +39,6 @@ public final class IsolationBench {
     private final TernMq tern;
     private final Kafka kafka;
     private final Mosquitto mosquitto;
-    private final String nats;
     private final List<String> parts;
     private final List<String> servers;
     private final List<Flush> flushes;
@@ -72,7 +69,6 @@ public final class IsolationBench {
                 Map.of("TERN_HEAP", HEAP, "TERN_JAVA_OPTS", options.text("java-opts", "")));
         kafka = new Kafka(options.directory("kafka"), work, HEAP);
         mosquitto = new Mosquitto(options.text("mosquitto", "mosquitto"), work);
-        nats = options.text("nats", "nats-server");
         parts = options.someOf("parts", String.join(",", PARTS), PARTS);
         servers = options.someOf("servers", String.join(",", SERVERS), SERVERS);
         flushes = options.someOf("flush", "sync,async", List.of("sync", "async")).stream()
@@ -142,10 +138,6 @@ public final class IsolationBench {
         if (servers.contains("kafka")) {
             pace(metric, kafka.name(), KAFKA_FSYNC, kafka.start(1, KAFKA_SETTINGS), client, paced);
         }
-        if (servers.contains("nats")) {
-            Connector natsClient = () -> new PacedNatsClient(NATS_PORT);
-            pace(metric, "NATS JetStream", "in the background", startNats(), natsClient, withoutJit());
-        }
     }
 
     private PacedRun withoutJit() {
@@ -173,14 +165,6 @@ public final class IsolationBench {
     private Server startTern(Flush flush, int port) throws IOException, InterruptedException {
         Server server = tern.start(flush);
         Ports.awaitListening(port);
-        return server;
-    }
-
-    private Server startNats() throws IOException, InterruptedException {
-        String data = Directories.recreate(work.resolve("nats-data")).toString();
-        List<String> command = List.of(nats, "-js", "-sd", data, "-a", "127.0.0.1", "-p", Integer.toString(NATS_PORT));
-        ServerProcesses server = new ServerProcesses(work.resolve("logs"));
-        server.start("nats", command, Map.of(), NATS_PORT);
         return server;
     }
 

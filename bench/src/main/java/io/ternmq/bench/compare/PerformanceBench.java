@@ -26,11 +26,23 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 public final class PerformanceBench {
     private static final List<String> PARTS =
-            List.of("latency", "events", "rocketmq-client", "mqtt", "fair", "database", "embedded");
+            List.of("latency", "events", "rocketmq-client", "work-queue", "mqtt", "fair", "database", "embedded");
     private static final String KAFKA_WITH_FSYNC = "kafka-fsync";
-    private static final List<String> SERVERS = List.of("ternmq", "kafka", KAFKA_WITH_FSYNC, "rocketmq", "mosquitto");
+    private static final List<String> SERVERS = List.of(
+            "ternmq",
+            "kafka",
+            KAFKA_WITH_FSYNC,
+            "rocketmq",
+            "mosquitto",
+            "rabbitmq",
+            "nats",
+            "nats-fsync",
+            "db-scheduler",
+            "jobrunr");
     private static final int QUICK_DIVISOR = 25;
     private static final int DEVICES = 1_000;
+    /** In a shorter measurement, a single stall would decide the p99. */
+    private static final int P99_SECONDS = 60;
 
     private final PrintStream out;
     private final Path work;
@@ -88,6 +100,11 @@ public final class PerformanceBench {
         }
         if (nodeCounts.contains("1")) {
             measure(sets(1));
+        }
+        for (WorkQueue queue : WorkQueue.values()) {
+            if (parts.contains("work-queue") && servers.contains(queue.product)) {
+                with(queue.label() + " as a work queue", () -> queue.start(tern, work), server -> work(queue, server));
+            }
         }
         if (parts.contains("mqtt")) {
             mqtt("ternmq", this::startWithoutFsync, 24);
@@ -250,7 +267,7 @@ public final class PerformanceBench {
             add(set.name(), "burst", client.measure(LatencyClient.WARM_UP_RATE, ms(20), processes));
             MachineDisks.sync();
             add(set.name(), "settling", client.measure(LatencyClient.RATE, ms(5), processes));
-            add(set.name(), "warm", client.measure(LatencyClient.RATE, ms(15), processes));
+            add(set.name(), "warm", client.measure(LatencyClient.RATE, ms(P99_SECONDS), processes));
         }
     }
 
@@ -267,8 +284,8 @@ public final class PerformanceBench {
     }
 
     private void rocketMqClient(ServerSet set, Server server) throws InterruptedException {
-        load(set, server, Workload.SYNC_64_FORCED, timed(set.nodes == 1 ? 20 : 30, 7));
-        load(set, server, Workload.END_TO_END_FORCED, timed(8, 8));
+        load(set, server, Workload.SYNC_64_FORCED, timed(set.nodes == 1 ? 20 : 30, P99_SECONDS));
+        load(set, server, Workload.END_TO_END_FORCED, timed(8, P99_SECONDS));
         if (set.nodes == 1) {
             load(set, server, Workload.BATCH_32_FORCED, timed(5, 4));
             load(set, server, Workload.BACKLOG, words("--backlog %d", count(150_000)));
@@ -281,22 +298,44 @@ public final class PerformanceBench {
 
     private void load(ServerSet set, Server server, Workload workload, List<String> arguments)
             throws InterruptedException {
+        arguments.addAll(0, workload.arguments());
         steps.run(set.name() + " " + workload.label(), () -> {
-            arguments.addAll(0, workload.arguments());
-            arguments.addAll(List.of(
-                    "--connect",
-                    set.rocketMqAddress,
-                    "--pids",
-                    server.processes().commaSeparated()));
-            JsonLine line = new Tool(work).run("load", arguments);
+            JsonLine line = runLoad(new Tool(work), set.rocketMqAddress, server, arguments);
             add(set.name(), workload.label(), line);
             // RocketMQ rejects sends by design while it is busy, and the rates leave those out.
-            boolean hasErrors =
-                    set.product.equals("ternmq") && line.number("errors").orElse(0) > 0;
-            if (hasErrors || line.number("losses").orElse(0) > 0) {
-                throw new IOException("messages were rejected or lost: " + line);
-            }
+            requireComplete(line, set.product.equals("rocketmq"));
         });
+    }
+
+    private void work(WorkQueue queue, Server server) throws InterruptedException {
+        boolean isInDatabase = queue.isInDatabase();
+        work(queue, server, isInDatabase ? Workload.JOBS : Workload.WORK, timed(10, 10));
+        work(queue, server, isInDatabase ? Workload.PACED_JOBS : Workload.PACED_WORK, timed(5, P99_SECONDS));
+    }
+
+    private void work(WorkQueue queue, Server server, Workload workload, List<String> arguments)
+            throws InterruptedException {
+        arguments.addAll(words("--client %s", queue.client));
+        arguments.addAll(workload.arguments());
+        steps.run(queue.label() + " " + workload.label(), () -> {
+            JsonLine line = runLoad(ownTool(), queue.address(server), server, arguments);
+            add(queue.label(), workload.label(), line);
+            requireComplete(line, false);
+        });
+    }
+
+    private static JsonLine runLoad(Tool tool, String address, Server server, List<String> arguments)
+            throws IOException {
+        arguments.addAll(
+                List.of("--connect", address, "--pids", server.processes().commaSeparated()));
+        return tool.run("load", arguments);
+    }
+
+    private static void requireComplete(JsonLine line, boolean mayReject) throws IOException {
+        if ((!mayReject && line.number("errors").orElse(0) > 0)
+                || line.number("losses").orElse(0) > 0) {
+            throw new IOException("messages were rejected or lost: " + line);
+        }
     }
 
     private void mqtt(String product, Callable<Server> start, int warmUpSeconds) throws InterruptedException {
@@ -321,8 +360,10 @@ public final class PerformanceBench {
             with("ternmq for fair groups", this::startWithoutFsync, server -> steps.run("fair", this::fair));
         }
         if (parts.contains("database")) {
-            steps.run("postgresql", () -> database("postgresql", "async,waiting,steady,delayed,keyed"));
-            steps.run("mariadb", () -> database("mariadb", "async,waiting,steady"));
+            steps.run("postgresql", () -> database("postgresql", "async,waiting,delayed,keyed", 3));
+            steps.run("postgresql paced", () -> database("postgresql", "steady", P99_SECONDS));
+            steps.run("mariadb", () -> database("mariadb", "async,waiting", 3));
+            steps.run("mariadb paced", () -> database("mariadb", "steady", P99_SECONDS));
         }
         if (parts.contains("embedded")) {
             steps.run("embedded", this::embedded);
@@ -335,9 +376,9 @@ public final class PerformanceBench {
         add("plain", "handled", rate(line, "plain_msg_s"));
     }
 
-    private void database(String database, String loads) throws IOException, InterruptedException {
+    private void database(String database, String loads, int seconds) throws IOException, InterruptedException {
         List<String> arguments =
-                words("--queues ternmq --databases %s --loads %s --seconds %d", database, loads, isQuick ? 1 : 3);
+                words("--queues ternmq --databases %s --loads %s --seconds %d", database, loads, isQuick ? 1 : seconds);
         arguments.addAll(words("--warmup %d", isQuick ? 0 : 3));
         try (Tool.Running client = ownTool().start("jdbc", arguments)) {
             client.forEachResult(line -> add(database, line.text("load"), line));

@@ -39,6 +39,7 @@ final class PerformanceTables {
         tables.latency("three nodes", 3);
         tables.events();
         tables.withRocketMqClient();
+        tables.workQueues();
         tables.footprint();
         tables.others();
         return tables.lines;
@@ -50,7 +51,7 @@ final class PerformanceTables {
         Column without = of("Kafka without", "kafka-" + nodes);
         table(
                 title,
-                List.of(ours, withFsync, ratio("ratio", ours, withFsync), without, ratio("ratio", ours, without)),
+                compared(ours, withFsync, without),
                 new Row("median, ms", "warm", "p50_ms"),
                 new Row("p99, ms", "warm", "p99_ms"),
                 new Row("p99 of the first 10 s, ms", "cold", "p99_ms"),
@@ -89,6 +90,32 @@ final class PerformanceTables {
                 new Row("… p99, ms", paced, "e2e_p99_us", 1e-3),
                 new Row("batches of 32 × 100 B: messages/s", Workload.BATCH_32_FORCED.label(), "msg_s"),
                 new Row("a new group reads a backlog: messages/s", Workload.BACKLOG.label(), "msg_s"));
+    }
+
+    private void workQueues() {
+        String full = Workload.WORK.label();
+        String paced = Workload.PACED_WORK.label();
+        table(
+                "one server, 1 KB",
+                compared(
+                        of("TernMQ", WorkQueue.TERNMQ.label()),
+                        of("RabbitMQ", WorkQueue.RABBITMQ.label()),
+                        of("JetStream with fsync", WorkQueue.NATS_FSYNC.label()),
+                        of("JetStream without", WorkQueue.NATS.label())),
+                new Row("handled messages/s", full, "handled_msg_s"),
+                new Row("… server CPU, µs/message", full, "server_us_msg"),
+                new Row("500 messages/s: median to the handler, ms", paced, "e2e_p50_us", 1e-3),
+                new Row("… p99, ms", paced, "e2e_p99_us", 1e-3),
+                new Row("… server CPU, µs/message", paced, "server_us_msg"));
+        table(
+                "PostgreSQL, 200 B",
+                compared(
+                        of("TernMQ", WorkQueue.TERNMQ_IN_POSTGRESQL.label()),
+                        of("db-scheduler", WorkQueue.DB_SCHEDULER.label()),
+                        of("JobRunr", WorkQueue.JOBRUNR.label())),
+                new Row("16 synchronous senders: handled jobs/s", Workload.JOBS.label(), "handled_msg_s"),
+                new Row("100 jobs/s: median to the handler, ms", Workload.PACED_JOBS.label(), "e2e_p50_us", 1e-3),
+                new Row("… p99, ms", Workload.PACED_JOBS.label(), "e2e_p99_us", 1e-3));
     }
 
     private void footprint() {
@@ -142,12 +169,16 @@ final class PerformanceTables {
         return columns;
     }
 
-    private static List<Column> compared(Column ours, Column theirs) {
-        return List.of(ours, theirs, ratio("ratio", ours, theirs));
+    private static List<Column> compared(Column ours, Column... peers) {
+        List<Column> columns = new ArrayList<>(List.of(ours));
+        for (Column peer : peers) {
+            columns.addAll(List.of(peer, ratio(ours, peer)));
+        }
+        return columns;
     }
 
-    private static Column ratio(String title, Column ours, Column theirs) {
-        return new Column(title, row -> ours.value.applyAsDouble(row) / theirs.value.applyAsDouble(row), true);
+    private static Column ratio(Column ours, Column theirs) {
+        return new Column("ratio", row -> ours.value.applyAsDouble(row) / theirs.value.applyAsDouble(row), true);
     }
 
     private Column inPostgreSql(String title, String load) {

@@ -1,7 +1,5 @@
 package io.ternmq.bench.jdbc;
 
-import com.zaxxer.hikari.HikariConfig;
-import com.zaxxer.hikari.HikariDataSource;
 import io.ternmq.Message;
 import io.ternmq.bench.measure.JsonLine;
 import io.ternmq.bench.measure.Options;
@@ -27,13 +25,13 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * Compares TernMQ's database queue with a polled table and with db-scheduler. Each gets a private database server with
+ * Compares TernMQ's database queue with a polled table. Each gets a private database server with
  * durable commits; producers and consumers run in this process. Prints one line per queue and load. cpu_us and
  * database_cpu_us are the CPU time per message in this process and in the database, which stay comparable on a busy
  * machine.
  * <pre>
  *   --seconds 6 a load   --warmup SECONDS   --size 1024   --databases postgresql,mariadb
- *   --queues ternmq,polled-table,db-scheduler   --loads async,waiting,steady,held (or delayed,keyed)
+ *   --queues ternmq,polled-table   --loads async,waiting,steady,held (or delayed,keyed)
  * </pre>
  */
 public final class JdbcBench {
@@ -76,8 +74,7 @@ public final class JdbcBench {
 
     private enum Queue {
         TERNMQ,
-        POLLED_TABLE,
-        DB_SCHEDULER
+        POLLED_TABLE
     }
 
     public int run() throws Exception {
@@ -85,7 +82,7 @@ public final class JdbcBench {
         int warmUpSeconds = options.count("warmup", seconds);
         int bodyBytes = options.count("size", 1_024);
         List<DatabaseKind> databases = databases(options);
-        List<Queue> queues = chosen(options, Queue.class, "queues", "ternmq,polled-table,db-scheduler");
+        List<Queue> queues = chosen(options, Queue.class, "queues", "ternmq,polled-table");
         List<Load> loads = chosen(options, Load.class, "loads", "async,waiting,steady,held");
         // --work is accepted but ignored: each database server uses its own temporary directory.
         var _ = options.text("work", "");
@@ -100,7 +97,6 @@ public final class JdbcBench {
                     QueueFactory factory = switch (queue) {
                         case TERNMQ -> url -> new TernQueue(url, bodyBytes, shape(load));
                         case POLLED_TABLE -> url -> new PolledTable(url, bodyBytes);
-                        case DB_SCHEDULER -> url -> scheduler(kind, url, bodyBytes);
                     };
                     measure(kind, queue, load, warmUpSeconds, seconds, factory);
                 }
@@ -139,13 +135,6 @@ public final class JdbcBench {
 
     static String name(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
-    private static DatabaseQueue scheduler(DatabaseKind kind, String url, int bodyBytes) throws Exception {
-        HikariConfig config = new HikariConfig();
-        config.setJdbcUrl(url);
-        config.setMaximumPoolSize(THREADS);
-        return new SchedulerTable(new HikariDataSource(config), kind.isPostgres(), bodyBytes);
     }
 
     private void measure(DatabaseKind kind, Queue name, Load load, int warmUpSeconds, int seconds, QueueFactory factory)

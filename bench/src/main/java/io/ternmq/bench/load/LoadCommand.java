@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
  * Runs one load against one server and prints the result as a line of JSON.
  * <pre>
  *   --client remoting          or grpc (both RocketMQ's); or tern, with its own Netty first on the class path;
- *                              or none, which only parks and unparks the senders
- *   --connect HOST:PORT        127.0.0.1:9876
+ *                              or rabbitmq, nats, db-scheduler or jobrunr; or none, which only parks and unparks the senders
+ *   --connect HOST:PORT        127.0.0.1:9876; a JDBC URL for a queue in a database
  *   --endpoint HOST:PORT       127.0.0.1:8081, for gRPC
  *   --topic NAME               a new topic by default
  *   --topics 1                 number of topics, used round-robin
@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
  *   --warmup 5 --seconds 20
  *   --warmup-rate N            messages per second during warm-up; a low --rate would leave the client's code uncompiled
  *   --consume                  also consumes: end-to-end latency, losses, duplicates
+ *   --unhandled N              with --consume: senders pause while so many messages are not handled
  *   --backlog N                sends N, then times how fast a fresh group reads them
  *   --consume-threads 20       --consume-mode push   orderly or pop
  *   --delay-ms N               the delivery delay of each message
@@ -74,7 +75,9 @@ public final class LoadCommand {
         Tally tally = new Tally(window, payload, consumes || backlogCount > 0);
         // The client is never closed, because closing takes seconds and the process exits anyway.
         LoadClient client = LoadClient.start(options, topic, name);
-        SendJob job = new SendJob(shape, client, payload, tally, backlogCount > 0 ? backlogCount : Long.MAX_VALUE);
+        int unhandledMax = consumes ? options.count("unhandled", 0) : 0;
+        SendJob job = new SendJob(
+                shape, client, payload, tally, backlogCount > 0 ? backlogCount : Long.MAX_VALUE, unhandledMax);
         options.rejectUnknown();
         if (backlogCount > 0) {
             runBacklog(job, tally, line);
@@ -108,6 +111,7 @@ public final class LoadCommand {
         loadConsumer.awaitReady(job.client(), payload);
         runSends(job);
         window.report(line, tally.acknowledgedInWindow());
+        line.put("handled_msg_s", tally.receivedInWindow() / window.seconds());
         loadConsumer.awaitAll();
         tally.reportArrivals(line, job.sequenceEnd());
     }

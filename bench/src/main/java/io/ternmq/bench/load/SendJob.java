@@ -4,21 +4,28 @@ import io.ternmq.cli.load.LoadGenerator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 /** Sends the numbered messages of a run, and records their outcomes. Its methods belong to the main thread. */
 final class SendJob {
     private static final long RESPONSE_WAIT_MS = 30_000;
+    private static final long PAUSE_NS = 1_000_000;
 
     private final SendProfile shape;
     private final LoadClient client;
     private final Payload payload;
     private final Tally tally;
     private final long sequenceMax;
+    private final long unhandledMax;
     private final LoadGenerator generator;
     private final AtomicLong nextSequence = new AtomicLong();
 
-    /** @param sequenceMax the maximum number of messages to send */
-    SendJob(SendProfile shape, LoadClient client, Payload payload, Tally tally, long sequenceMax) {
+    /**
+     * @param sequenceMax the maximum number of messages to send
+     * @param unhandledMax senders pause while so many messages are not handled; 0 for no limit
+     */
+    SendJob(SendProfile shape, LoadClient client, Payload payload, Tally tally, long sequenceMax, long unhandledMax) {
+        this.unhandledMax = unhandledMax;
         this.shape = shape;
         this.client = client;
         this.payload = payload;
@@ -61,6 +68,11 @@ final class SendJob {
     }
 
     private boolean sendNext(long startNs, Runnable whenDone) throws InterruptedException {
+        if (unhandledMax > 0 && nextSequence.get() - tally.receivedCount() >= unhandledMax) {
+            LockSupport.parkNanos(PAUSE_NS);
+            whenDone.run();
+            return true;
+        }
         long sequence = nextSequence.getAndAdd(shape.batchCount());
         if (sequence + shape.batchCount() > sequenceMax) {
             return false;

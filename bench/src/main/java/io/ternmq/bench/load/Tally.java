@@ -24,6 +24,7 @@ final class Tally {
     private final LongAdder acknowledgedInWindow = new LongAdder();
     private final LongAdder failedCount = new LongAdder();
     private final LongAdder receivedCount = new LongAdder();
+    private final LongAdder receivedInWindow = new LongAdder();
     private final LongAdder duplicateCount = new LongAdder();
     private final LongAdder probeCount = new LongAdder();
     private final AtomicLong firstArrivalNs = new AtomicLong(Long.MAX_VALUE);
@@ -68,6 +69,9 @@ final class Tally {
             probeCount.increment();
         } else if (received.add(sequence)) {
             receivedCount.increment();
+            if (window.contains(nowNs)) {
+                receivedInWindow.increment();
+            }
             firstArrivalNs.accumulateAndGet(nowNs, Math::min);
             lastArrivalNs.accumulateAndGet(nowNs, Math::max);
             long sentNs = Payload.sentNs(body);
@@ -89,6 +93,10 @@ final class Tally {
 
     long receivedCount() {
         return receivedCount.sum();
+    }
+
+    long receivedInWindow() {
+        return receivedInWindow.sum();
     }
 
     long probeCount() {

@@ -2,12 +2,10 @@ package io.ternmq.bench.load;
 
 import io.ternmq.Message;
 import io.ternmq.Producer;
-import io.ternmq.SendReceipt;
 import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
 import io.ternmq.bench.measure.Options;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 
 /** TernMQ's own client. */
 final class TernClient implements LoadClient {
@@ -24,9 +22,10 @@ final class TernClient implements LoadClient {
     }
 
     static TernClient start(Options options, String topic) {
-        TernMQ mq = TernMQ.at("tern://" + options.text("connect", "127.0.0.1:9876"))
-                .set("compression.type", "none")
-                .open();
+        String address = options.text("connect", "127.0.0.1:9876");
+        TernMQ mq = address.startsWith("jdbc:")
+                ? TernMQ.at("jdbc:").using(DatabasePool.open(address)).open()
+                : TernMQ.at("tern://" + address).set("compression.type", "none").open();
         int queues = options.count("queues", 4);
         if (queues > 0) {
             mq.admin().putTopic(topic, queues);
@@ -41,14 +40,7 @@ final class TernClient implements LoadClient {
 
     @Override
     public void sendAsync(byte[] body, SendCompletion done) {
-        CompletableFuture<SendReceipt> _ = producer.sendAsync(template.body(body))
-                .whenComplete((receipt, failure) -> {
-                    if (failure == null) {
-                        done.onSuccess();
-                    } else {
-                        done.onFailure(failure);
-                    }
-                });
+        done.follow(producer.sendAsync(template.body(body)));
     }
 
     @Override
