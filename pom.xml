@@ -152,9 +152,6 @@
     <jvm.tmpdir></jvm.tmpdir>
     <!-- Java warns about what Agrona, Netty and Jazzer still do. -->
     <jvm.unsafe>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading</jvm.unsafe>
-    <!-- Error Prone's options for main code, and a regular expression for the paths that it skips; filled by .ci/lint. -->
-    <lint.checks></lint.checks>
-    <lint.excluded>none</lint.excluded>
     <!-- Fuzz targets replay their inputs as plain tests; the profile fuzz lets Jazzer look for new ones. -->
     <fuzz.hooks>false</fuzz.hooks>
     <build.folder>target</build.folder>
@@ -738,7 +735,7 @@
                 <arg>-Xdoclint:html,syntax,reference</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>-XDshould-stop.ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne ${lint.checks} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.ternmq -XepOpt:NullAway:CheckOptionalEmptiness=true -Xep:MissingSummary:OFF -XepExcludedPaths:${lint.excluded}</arg>
+                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.ternmq -XepOpt:NullAway:CheckOptionalEmptiness=true -Xep:MissingSummary:OFF</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -762,7 +759,7 @@
                     <arg>-Xlint:all,-processing,-serial,-this-escape</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>-XDshould-stop.ifError=FLOW</arg>
-                    <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepOpt:NullAway:AnnotatedPackages=io.ternmq -Xep:MissingSummary:OFF -XepExcludedPaths:${lint.excluded}</arg>
+                    <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepOpt:NullAway:AnnotatedPackages=io.ternmq -Xep:MissingSummary:OFF</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
