@@ -91,7 +91,7 @@ class KubernetesTest {
             Release release = newRelease("cluster");
             release.install(CHART, "image.tag=new," + CLUSTER + "," + BACKUP + "," + BACKUP_LOGIN);
             release.awaitServers(3);
-            release.setUpAdministrator("set");
+            release.setUpAdministrator();
             cluster = release;
         }
         return cluster;
@@ -109,7 +109,7 @@ class KubernetesTest {
         server.follow(notes, "tern doctor");
         server.follow(notes, "tern pub");
         server.backUp("first-administrator");
-        server.setUpAdministrator("set");
+        server.setUpAdministrator();
         server.underLoad("installation of one server", () -> server.follow(notes, "tern doctor"));
 
         lab.start(
@@ -178,7 +178,7 @@ class KubernetesTest {
         Release release = newRelease("upgrade");
         release.install(chart, CLUSTER + ",keySecret=ternmq,clusterSecret=ternmq");
         release.awaitServers(3);
-        release.setUpAdministrator("create");
+        release.setUpAdministrator();
 
         release.underLoad("rolling upgrade from 0.6", () -> {
             release.upgrade("image.tag=new,minReadySeconds=5").succeeds();

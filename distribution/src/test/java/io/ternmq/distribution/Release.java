@@ -144,10 +144,10 @@ final class Release implements AutoCloseable {
     }
 
     /** Gives the administrator the secret of the entry {@code credentials}, and a token for the ledger. */
-    void setUpAdministrator(String command) throws IOException {
+    void setUpAdministrator() throws IOException {
         kubectl("exec ternmq-0 -- bash -c", "echo " + SECRET + " >/tmp/secret");
         // The keys of a new cluster's nodes are compared a moment after they are ready.
-        patiently().untilAsserted(() -> tern("user " + command + " admin --role admin --secret-file /tmp/secret"));
+        patiently().untilAsserted(() -> tern("user set admin --role admin --secret-file /tmp/secret"));
         token = json(kubectl("exec ternmq-0 -- env TERN_USER=admin TERN_SECRET=" + SECRET
                         + " tern token create admin --label ledger --json"))
                 .get("secret")
