@@ -40,7 +40,7 @@ public final class SegmentPreallocator implements Maintenance.Task {
     private static final long BULK_BYTES_PER_MS = 64 * 1024;
 
     /** With this many bytes for each fsync, any rate that fills it in one window is a bulk load. */
-    private static final long BULK_BYTES_PER_FSYNC = 128 * 1024;
+    private static final long BULK_BYTES_PER_FSYNC = 16 * 1024;
 
     private final SegmentFiles files;
     private final LogFlusher flusher;
